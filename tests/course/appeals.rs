@@ -55,7 +55,7 @@ fn a_failure_names_each_field_behind_it() {
     for (commands, parts) in rows {
         let (request, journal) = billing(commands);
         let failed = grade(&request, &journal).lines.into_iter().filter(|line| !line.held);
-        let seen: String = failed.map(|line| line.seen + "\n").collect();
+        let seen: String = failed.map(|line| format!("{}\n", line.seen)).collect();
         assert!(parts.iter().all(|part| seen.contains(part)), "{parts:?}\n{seen}");
     }
 }

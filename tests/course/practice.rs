@@ -48,8 +48,8 @@ pub(crate) fn grade(request: &Request, journal: &str) -> GradeReport {
 /// Also asserts that each failure includes the observed value, which the class report needs for an appeal.
 pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
     let failed = grade(request, journal).lines.into_iter().filter(|line| !line.held);
-    let explained =
-        failed.inspect(|line| assert_ne!(line.seen, "", "{}: {}", request.id(), line.name));
+    let explained = failed
+        .inspect(|line| assert_ne!(line.seen.to_string(), "", "{}: {}", request.id(), line.name));
     explained.map(|line| line.name).collect()
 }
 

@@ -384,7 +384,7 @@ fn failing_seed_is_compared_with_a_passing_one() {
     let mut lines = result.verdict.lines.clone();
     lines[1].held = false;
     lines[1].at = Some(SimTime::from_secs(215));
-    lines[1].seen = "hazır olan 0".to_owned();
+    lines[1].seen = "hazır olan 0".to_owned().into();
     let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, "solution.ron"))
         .expect("a text")
         .to_owned();
@@ -473,6 +473,6 @@ fn compound_check_reports_the_failing_object() {
         .expect("judged")
         .lines;
     let line = lines.iter().find(|line| line.name == "yenilenir").expect("the check");
-    assert!(line.seen.starts_with("deployment/fatura: updated 1/2"), "{line:?}");
+    assert!(line.seen.to_string().starts_with("deployment/fatura: updated 1/2"), "{line:?}");
     assert_eq!(line.object.as_deref(), Some("deployment/fatura"));
 }

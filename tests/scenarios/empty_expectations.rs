@@ -237,7 +237,10 @@ fn permissions_resolve_resources_as_kubectl_does() {
     let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.last() else {
         panic!("it held")
     };
-    assert_eq!(failure.seen, "`who_can(get po)`: serviceaccount/ci/robot, user/ada");
+    assert_eq!(
+        failure.observed.to_string(),
+        "`who_can(get po)`: serviceaccount/ci/robot, user/ada"
+    );
 }
 
 #[test]

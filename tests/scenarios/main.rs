@@ -75,7 +75,8 @@ fn every_scenario_meets_its_expectations() {
             let (operator, note) = (expectation.value.word(), expectation.value.note());
             results.insert((name.clone(), note.to_owned()), (operator, !outcome.is_broken()));
             if let ExpectationOutcome::Broken(finding) = outcome {
-                failures.push(format!("{name}: {operator} at {}: {}", finding.at, finding.seen));
+                failures
+                    .push(format!("{name}: {operator} at {}: {}", finding.at, finding.observed));
             }
         }
         for violation in &report.violations {

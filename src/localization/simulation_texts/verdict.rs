@@ -317,9 +317,10 @@ crate::texts! {
         Order { tr: "ilki {first}, ikincisi {then}", en: "the first one: {first}, the second one: {then}" },
         NeverCame { tr: "hiç olmadı", en: "never" },
         Requests {
-            tr: "{served} istek yanıtlandı, {lost} istek kayboldu; p99 gecikme {latency}",
-            en: "{served} request(s) served, {lost} lost; p99 latency {latency}",
+            tr: "{served} istek yanıtlandı, {lost} istek kayboldu",
+            en: "{served} request(s) served, {lost} lost",
         },
+        Latency { tr: "; p99 gecikme {latency}", en: "; p99 latency {latency}" },
         Answered { tr: "; yanıt veren pod: {count}", en: "; pods that answered: {count}" },
         Near { tr: "; aynı düğümden gelen yanıt: {count}", en: "; answers from the client's own node: {count}" },
     }

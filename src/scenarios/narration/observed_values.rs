@@ -1,7 +1,5 @@
 //! Describes the observed values of a failed expectation in the user's language.
 
-mod english_text;
-
 use crate::kernel::SimTime;
 use crate::runner::{ObservedRequests, ObservedValue, ReplicaCount};
 use crate::simulation_texts::etcd_properties::EtcdRunMessage;
@@ -14,13 +12,6 @@ crate::simulation_texts::texts! {
     enum InFlightText {
         Lost { tr: "{text}; ayrıca koşu bittiğinde yolda olan {count} istek kayboldu", en: "{text}; {count} more that (was|were) in flight at the end failed afterwards" },
     }
-}
-
-/// Converts the English text of an observed value to a localized sentence. Unrecognized text is returned unchanged.
-///
-/// Prova itself calls [`describe_value`], because text from a command or a field can look like another value.
-pub fn describe_observed(observed: &str, lang: Lang) -> String {
-    describe_value(&english_text::parse(observed), lang)
 }
 
 /// Converts an observed value to a localized sentence.
@@ -55,7 +46,7 @@ pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
                 [("first", describe_time(*first, lang)), ("then", describe_time(*then, lang))];
             ObservationText::Order.fill(lang, &args)
         }
-        ObservedValue::Requests(requests) => describe_requests(requests, lang),
+        ObservedValue::Requests(requests) => describe_requests(requests, true, lang),
         ObservedValue::OfObject(name, value) => with_subject(name, value, lang),
         // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to its subject.
         ObservedValue::OfOperand(label, value) => with_subject(&label.subject, value, lang),
@@ -100,16 +91,19 @@ fn describe_time(at: Option<SimTime>, lang: Lang) -> String {
 }
 
 /// Gives the counts without the requests in flight, as the run's totals do, and then those that were lost later.
-fn describe_requests(requests: &ObservedRequests, lang: Lang) -> String {
+pub fn describe_requests(requests: &ObservedRequests, has_latency: bool, lang: Lang) -> String {
     let count = |number: u64| format_count(lang, number);
     let (served, lost) = requests.at_end.unwrap_or((requests.served, requests.lost));
-    let latency = match requests.p99 {
-        Some(p99) if !requests.is_p99_timeout => format_span(lang, p99),
-        _ => requests.p99_text(),
-    };
-
-    let args = [("served", count(served)), ("lost", count(lost)), ("latency", latency)];
+    let args = [("served", count(served)), ("lost", count(lost))];
     let mut text = ObservationText::Requests.fill(lang, &args);
+
+    if has_latency {
+        let latency = match requests.p99 {
+            Some(p99) if !requests.is_p99_timeout => format_span(lang, p99),
+            _ => requests.p99_text(),
+        };
+        text.push_str(&ObservationText::Latency.fill(lang, &[("latency", latency)]));
+    }
     if let Some(pods) = requests.pods {
         text.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
     }
@@ -127,38 +121,66 @@ fn describe_requests(requests: &ObservedRequests, lang: Lang) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::kernel::Span;
+    use crate::runner::OperandLabel;
+
+    fn operand(subject: &str, value: ObservedValue) -> ObservedValue {
+        let label = OperandLabel { text: String::new(), subject: subject.to_owned() };
+        ObservedValue::OfOperand(label, Box::new(value))
+    }
 
     #[test]
-    fn translates_observed_values_and_keeps_unknown_text() {
+    fn translates_observed_values() {
+        let first = Some(SimTime::ZERO + Span::millis(258_688));
+        let status = Some(("True".to_owned(), "KubeletReady".to_owned()));
+        let alternatives =
+            vec![operand("", ObservedValue::Pods(2)), operand("etcd", ObservedValue::Leader(None))];
         let rows = [
-            ("ready 2/3", "istenen 3, hazır 2"),
-            ("0 ready endpoints", "0 hazır uç"),
-            ("taints []", "leke yok"),
-            ("first: 258.688s, then: -", "ilki 258,688 s, ikincisi hiç olmadı"),
+            (ObservedValue::Ready(ReplicaCount::new(2, 3)), "istenen 3, hazır 2"),
+            (ObservedValue::ReadyEndpoints(0), "0 hazır uç"),
+            (ObservedValue::Taints(Vec::new()), "leke yok"),
+            (ObservedValue::Order { first, then: None }, "ilki 258,688 s, ikincisi hiç olmadı"),
+            (ObservedValue::Events(12), "12 olay"),
+            (operand("Killing", ObservedValue::NotSeen), "Killing: görülmedi"),
+            (ObservedValue::Alternatives(alternatives), "2 pod; etcd: lider yok"),
             (
-                "served 8205, lost 1783, p99 32ms768us",
+                ObservedValue::Condition { kind: "Ready".into(), status },
+                "Ready=True (KubeletReady)",
+            ),
+        ];
+        for (observed, expected) in rows {
+            assert_eq!(describe_value(&observed, Lang::Tr), expected, "{observed}");
+        }
+    }
+
+    #[test]
+    fn translates_the_counts_of_requests() {
+        let counts = |served, lost| ObservedRequests { served, lost, ..Default::default() };
+        let timeout =
+            ObservedRequests { p99: Some(Span::secs(5)), is_p99_timeout: true, ..counts(9, 3) };
+        let rows = [
+            (
+                ObservedRequests { p99: Some(Span::micros(32_768)), ..counts(8205, 1783) },
                 "8.205 istek yanıtlandı, 1.783 istek kayboldu; p99 gecikme 32 ms",
             ),
             (
-                "served 2, lost 0, p99 -, pods 3",
+                ObservedRequests { pods: Some(3), ..counts(2, 0) },
                 "2 istek yanıtlandı, 0 istek kayboldu; p99 gecikme -; yanıt veren pod: 3",
             ),
             (
-                "served 2, lost 0, p99 -, near 1",
+                ObservedRequests { node_local: Some(1), ..counts(2, 0) },
                 "2 istek yanıtlandı, 0 istek kayboldu; p99 gecikme -; aynı düğümden gelen yanıt: 1",
             ),
             (
-                "served 9, lost 3, p99 >5s, by the end 8/1",
+                ObservedRequests { at_end: Some((8, 1)), ..timeout },
                 "8 istek yanıtlandı, 1 istek kayboldu; p99 gecikme >5s; ayrıca koşu bittiğinde yolda olan 2 istek kayboldu",
             ),
-            ("12", "12 olay"),
-            ("`event(Killing)`: not seen", "Killing: görülmedi"),
-            ("`pods()`: 2 pods; `leader(etcd)`: no leader", "2 pod; etcd: lider yok"),
-            ("`not(answer(kubectl get (a)))`: not seen", "kubectl get (a): görülmedi"),
-            ("Ready=True (KubeletReady)", "Ready=True (KubeletReady)"),
         ];
-        for (observed, expected) in rows {
-            assert_eq!(describe_observed(observed, Lang::Tr), expected, "{observed}");
+        for (requests, expected) in rows {
+            assert_eq!(
+                describe_value(&ObservedValue::Requests(Box::new(requests)), Lang::Tr),
+                expected
+            );
         }
     }
 

@@ -204,11 +204,13 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
                 .get(*number)
                 .map(|expected| expectations::title(&expected.value, lang));
             let title = title.unwrap_or_default();
-            let Some(ExpectationOutcome::Broken(_)) = report.outcomes.get(*number) else {
+            let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.get(*number) else {
                 return title;
             };
-            let observed = report.verdict.observed_value(*number);
-            let args = [("what", title), ("seen", observed_values::describe_value(observed, lang))];
+            let args = [
+                ("what", title),
+                ("seen", observed_values::describe_value(&failure.observed, lang)),
+            ];
             VerdictStatusText::NotMet.fill(lang, &args)
         }
         VerdictCause::Invariant(violation) => {

@@ -31,7 +31,6 @@ use expectation_state::{ExpectationState, WindowEdge};
 use monitored_expectation::MonitoredExpectation;
 pub(crate) use monitored_expectation::Startup;
 pub use outcome::{ExpectationFailure, ExpectationOutcome};
-pub(crate) use outcome::{Failure, Outcome};
 use predicate_dependencies::StateTopic;
 pub(crate) use prior_state::PriorState;
 pub(crate) use samples::MissingSample;
@@ -220,12 +219,7 @@ impl ExpectationEvaluator {
     }
 
     /// The outcome of every expectation if the run ended at `end`.
-    pub fn verdict(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
-        self.outcomes_at(end, observation).iter().map(Outcome::to_public).collect()
-    }
-
-    /// Like [`ExpectationEvaluator::verdict`], with typed observed values.
-    pub(crate) fn outcomes_at(&self, end: SimTime, observation: &Observation) -> Vec<Outcome> {
+    pub fn outcomes_at(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
         let mut judge = self.clone();
         judge.evaluate(end, observation);
         judge.process_due_window_edges(end + Span::nanos(1), observation);

@@ -1,7 +1,7 @@
 //! What a predicate or an expectation observed.
 //!
 //! Invariant: verdicts and sentences are decided by the variant and its fields. The English text is only the
-//! `Display`, which JSON output and the public API carry, so it must not change.
+//! `Display`, which JSON output carries, so it must not change.
 
 use std::fmt;
 
@@ -161,7 +161,7 @@ pub struct ObservedRequests {
 
 impl ObservedValue {
     /// The label of the operand that decided an `all` or `any`. Alternatives all failed, so the first stands for them.
-    pub(crate) fn deciding_operand(&self) -> Option<&OperandLabel> {
+    pub fn deciding_operand(&self) -> Option<&OperandLabel> {
         if let ObservedValue::Alternatives(values) = self {
             return values.first()?.deciding_operand();
         }
@@ -179,6 +179,18 @@ impl ObservedValue {
         } else {
             *self == ObservedValue::Missing
         }
+    }
+
+    /// The first count of ready replicas that is lower than the desired number.
+    pub fn ready_shortfall(&self) -> Option<ReplicaCount> {
+        if let ObservedValue::Alternatives(values) = self {
+            return values.iter().find_map(ObservedValue::ready_shortfall);
+        }
+        if let ObservedValue::OfOperand(_, value) | ObservedValue::OfObject(_, value) = self {
+            return value.ready_shortfall();
+        }
+        let ObservedValue::Ready(count) = self else { return None };
+        (count.actual < count.desired).then_some(*count)
     }
 
     /// The counts of a `requests` expectation.
@@ -302,6 +314,18 @@ mod tests {
         assert!(!field.is_missing_object());
         assert!(!ObservedValue::CommandOutput("missing".into()).is_missing_object());
         assert!(operand("exists(pod/a)", ObservedValue::Missing).is_missing_object());
+    }
+
+    #[test]
+    fn shortfall_is_the_first_ready_count_below_the_desired_one() {
+        let ready = |actual, desired| ObservedValue::Ready(ReplicaCount { actual, desired });
+        let value = ObservedValue::Alternatives(vec![
+            operand("ready(a)", ready(3, 2)),
+            ObservedValue::Available(ReplicaCount::new(0, 4)),
+            operand("ready(b)", ready(1, 2)),
+        ]);
+        assert_eq!(value.ready_shortfall(), Some(ReplicaCount::new(1, 2)));
+        assert_eq!(ObservedValue::CommandOutput("ready 1/2".into()).ready_shortfall(), None);
     }
 
     #[test]

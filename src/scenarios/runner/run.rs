@@ -43,7 +43,7 @@ use super::cluster_spec::{
 };
 use super::etcd_properties;
 use super::guarantees::GuaranteeMonitor;
-use super::judge::{ExpectationEvaluator, ExpectationOutcome, Outcome};
+use super::judge::{ExpectationEvaluator, ExpectationOutcome};
 use super::verdict::{Verdict, VerdictStatus, counterfactuals::VerdictReplays};
 pub(crate) use expectation_inputs::StepImpact;
 use in_flight_steps::InFlightSteps;
@@ -304,9 +304,7 @@ impl Run {
     }
 
     fn make_report(&self) -> RunReport {
-        let results = self.evaluate_expectations();
-        let outcomes: Vec<ExpectationOutcome> = results.iter().map(Outcome::to_public).collect();
-        let observed_values = results.into_iter().map(Outcome::into_observed_value).collect();
+        let outcomes = self.evaluate_expectations();
         let violations = self
             .observation
             .as_ref()
@@ -315,7 +313,7 @@ impl Run {
         violations.extend(etcd_properties::unexplained_violations(self));
         violations.extend(self.sim.livelock().map(|found| self.livelock_violation(found)));
         RunReport {
-            verdict: Arc::new(Verdict::evaluate(self, &outcomes, observed_values, &violations)),
+            verdict: Arc::new(Verdict::evaluate(self, &outcomes, &violations)),
             digest: self.sim.digest(),
             delivered: self.sim.delivered(),
             end: self.sim.now(),

@@ -146,8 +146,6 @@ pub struct Verdict {
     #[doc(hidden)]
     pub ignored: Vec<VerdictCause>,
     ignored_names: Vec<String>,
-    /// What each expectation observed when it was violated, in plan order.
-    observed_values: Vec<ObservedValue>,
 }
 
 impl Verdict {
@@ -157,12 +155,6 @@ impl Verdict {
         let found = self.reasons.get(self.reasons.partition_point(is_earlier));
         let found = found.filter(|reason| reason.cause == VerdictCause::Expectation(number));
         found.map_or(VerdictStatus::Passed, |reason| reason.status)
-    }
-
-    /// The value that violated the expectation at index `number`.
-    #[doc(hidden)]
-    pub fn observed_value(&self, number: usize) -> &ObservedValue {
-        self.observed_values.get(number).unwrap_or(&ObservedValue::Nothing)
     }
 
     /// The unsimulated features that could change the result.
@@ -190,10 +182,9 @@ impl Verdict {
     pub(super) fn evaluate(
         run: &Run,
         outcomes: &[ExpectationOutcome],
-        observed_values: Vec<ObservedValue>,
         violations: &[InvariantViolation],
     ) -> Verdict {
-        let mut verdict = Verdict { observed_values, ..Verdict::without_reasons(run) };
+        let mut verdict = Verdict::without_reasons(run);
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
         let mut caveats = CaveatSelector::new(run.plan()).restricted_to(run);
@@ -211,8 +202,7 @@ impl Verdict {
             let is_open = pending.is_some() || missing.is_some() || empty.contains(&number);
             let status = if is_open { VerdictStatus::Inconclusive } else { status };
             verdict.add_reason(status, VerdictCause::Expectation(number));
-            let observed = verdict.observed_value(number);
-            let remark = empty_expectations::find_remark(run, number, outcome, observed, status);
+            let remark = empty_expectations::find_remark(run, number, outcome, status);
             verdict.remarks.extend(remark.map(VerdictCause::Untested));
             unanswered.extend(pending);
             unknown.extend(missing);
@@ -269,7 +259,6 @@ impl Verdict {
             assumptions: assumptions::collect_assumptions(run),
             ignored: Vec::new(),
             ignored_names: run.plan().ignored_names(),
-            observed_values: Vec::new(),
         }
     }
 

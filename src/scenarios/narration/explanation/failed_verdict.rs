@@ -140,8 +140,8 @@ pub(super) fn failed_subject(
                 return None;
             };
             let expectation = &run.plan().expect.get(*number)?.value;
-            let observed = report.verdict.observed_value(*number);
-            let expectation = crate::runner::narrow_to_deciding_part(expectation, observed);
+            let expectation =
+                crate::runner::narrow_to_deciding_part(expectation, &failure.observed);
             let named = expectations::object_of(&expectation).map(|target| {
                 let key = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
                 // For an Endpoints object, diagnose the Service of the same name, which determines its

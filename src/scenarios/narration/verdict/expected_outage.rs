@@ -28,7 +28,10 @@ pub fn lacks_outage(number: usize, run: &Run, report: &RunReport) -> bool {
     match &expected.value {
         // Another bound of the same expectation may be the unmet one.
         Expectation::Requests(spec) => {
-            let requests = report.verdict.observed_value(number).requests();
+            let requests = report
+                .outcomes
+                .get(number)
+                .and_then(|outcome| outcome.failure()?.observed.requests());
             requests.map(|requests| requests.lost) < spec.lost_at_least
         }
         Expectation::Always(spec) => requires_no_endpoints(&spec.that),

@@ -29,7 +29,7 @@ use crate::scenario::expect::guarantee::Property;
 use crate::scenario::plan::Plan;
 use crate::wire::Note;
 
-use super::judge::{Failure, Outcome};
+use super::judge::{ExpectationFailure, ExpectationOutcome};
 use super::observed_value::ObservedValue;
 
 /// The state that the checkers read.
@@ -62,7 +62,7 @@ struct GuaranteeWindow {
     from: SimTime,
     until: SimTime,
     is_open: bool,
-    broken: Option<Failure>,
+    broken: Option<ExpectationFailure>,
 }
 
 /// The guarantees of one run, with the history that their checkers keep.
@@ -235,7 +235,7 @@ impl GuaranteeMonitor {
         &self,
         sim: &Sim<Cluster>,
         observation: &Observation,
-        outcomes: &mut [Outcome],
+        outcomes: &mut [ExpectationOutcome],
     ) {
         let view = cluster_view(sim, observation);
         for window in &self.windows {
@@ -245,7 +245,7 @@ impl GuaranteeMonitor {
                 .flatten();
             let found = window.broken.clone().or(late.map(|breach| to_failure(view.now, breach)));
             if let Some(outcome) = outcomes.get_mut(window.number) {
-                *outcome = found.map_or(Outcome::Held(None), Outcome::Broken);
+                *outcome = found.map_or(ExpectationOutcome::Held(None), ExpectationOutcome::Broken);
             }
         }
     }
@@ -276,8 +276,15 @@ fn cluster_view<'r>(sim: &'r Sim<Cluster>, observation: &'r Observation) -> Clus
     ClusterView { model: &observation.model, world: sim.world(), now: sim.now() }
 }
 
-fn to_failure(at: SimTime, GuaranteeViolation { object, observed }: GuaranteeViolation) -> Failure {
-    Failure { at, observed: ObservedValue::ViolatedGuarantee(observed), about: Some(object) }
+fn to_failure(
+    at: SimTime,
+    GuaranteeViolation { object, observed }: GuaranteeViolation,
+) -> ExpectationFailure {
+    ExpectationFailure {
+        at,
+        observed: ObservedValue::ViolatedGuarantee(observed),
+        about: Some(object),
+    }
 }
 
 fn downcast_to_pod(object: Option<&Object>) -> Option<&Pod> {

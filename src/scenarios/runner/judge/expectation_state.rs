@@ -17,7 +17,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use super::cached_predicate::CachedPredicate;
 use super::provisional_result::{PendingUpdates, ProvisionalResult};
 use super::requests_expectation::RequestCounters;
-use super::{Failure, Outcome, SlowRequests};
+use super::{ExpectationFailure, ExpectationOutcome, SlowRequests};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WindowEdge {
@@ -35,7 +35,7 @@ pub(super) struct ExpectationState {
     pub(super) predicates: Vec<CachedPredicate>,
     pub(super) is_open: bool,
     /// The outcome, once it is final.
-    decided: Option<Outcome>,
+    decided: Option<ExpectationOutcome>,
     /// The time since which each predicate has been true. For a `before` expectation, this is the time at
     /// which the predicate first became true.
     since: [Option<SimTime>; 2],
@@ -158,7 +158,7 @@ impl ExpectationState {
     }
 
     pub(super) fn has_held(&self) -> bool {
-        matches!(self.decided, Some(Outcome::Held(_)))
+        matches!(self.decided, Some(ExpectationOutcome::Held(_)))
     }
 
     /// Whether the expectation is certain to fail, regardless of what happens after `now`.
@@ -174,7 +174,7 @@ impl ExpectationState {
             // That failure is final, because the count cannot decrease.
             Expectation::Count(_) => matches!(
                 self.outcome(now, observation),
-                Outcome::Broken(Failure { about: Some(_), .. })
+                ExpectationOutcome::Broken(ExpectationFailure { about: Some(_), .. })
             ),
             Expectation::Always(_)
             | Expectation::Never(_)
@@ -220,7 +220,7 @@ impl ExpectationState {
             }
             (self.decided, self.provisional) = (None, None);
             if now > self.end {
-                self.decided = Some(Outcome::violated(self.end, observed));
+                self.decided = Some(ExpectationOutcome::violated(self.end, observed));
                 return;
             }
         }
@@ -228,14 +228,14 @@ impl ExpectationState {
             Expectation::Always(_) | Expectation::Never(_) => {
                 let wanted = matches!(self.expectation.as_ref(), Expectation::Always(_));
                 if holds != wanted {
-                    self.decided = Some(Outcome::violated(now, observed));
+                    self.decided = Some(ExpectationOutcome::violated(now, observed));
                 } else if self.partial_match.is_none() {
                     self.partial_match =
                         watch.find_partial_match(wanted, observation).map(|name| (now, name));
                 }
             }
             Expectation::Eventually(_) if holds => {
-                self.decided = Some(Outcome::Held(Some(now)));
+                self.decided = Some(ExpectationOutcome::Held(Some(now)));
                 self.provisional = ProvisionalResult::new(now, watch, observation);
                 self.pending_updates = PendingUpdates::new(watch, observation);
             }
@@ -272,38 +272,44 @@ impl ExpectationState {
     }
 
     /// The outcome if the run ended at `now`.
-    pub(super) fn outcome(&self, now: SimTime, observation: &Observation) -> Outcome {
+    pub(super) fn outcome(&self, now: SimTime, observation: &Observation) -> ExpectationOutcome {
         if let Some(decided) = &self.decided {
             return decided.clone();
         }
         let at = self.end.min(now);
         let (failed_at, last_seen) = &self.failing;
         match self.expectation.as_ref() {
-            Expectation::Always(_) | Expectation::Never(_) => Outcome::Held(None),
-            Expectation::Eventually(_) => Outcome::violated(at, last_seen.clone()),
+            Expectation::Always(_) | Expectation::Never(_) => ExpectationOutcome::Held(None),
+            Expectation::Eventually(_) => ExpectationOutcome::violated(at, last_seen.clone()),
             Expectation::Settles(_) => match self.since[0].filter(|since| *since <= self.end) {
-                Some(since) => Outcome::Held(Some(since)),
-                None => Outcome::violated(at.max(*failed_at).min(now), last_seen.clone()),
+                Some(since) => ExpectationOutcome::Held(Some(since)),
+                None => {
+                    ExpectationOutcome::violated(at.max(*failed_at).min(now), last_seen.clone())
+                }
             },
             Expectation::Before(_) => match self.since {
-                [Some(first), Some(second)] if first <= second => Outcome::Held(Some(first)),
-                [first, then] => Outcome::violated(at, ObservedValue::Order { first, then }),
+                [Some(first), Some(second)] if first <= second => {
+                    ExpectationOutcome::Held(Some(first))
+                }
+                [first, then] => {
+                    ExpectationOutcome::violated(at, ObservedValue::Order { first, then })
+                }
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
             Expectation::Requests(spec) => match self.counters.find_violation(spec) {
                 Some(requests) => {
-                    Outcome::violated(at, ObservedValue::Requests(Box::new(requests)))
+                    ExpectationOutcome::violated(at, ObservedValue::Requests(Box::new(requests)))
                 }
-                None => Outcome::Held(None),
+                None => ExpectationOutcome::Held(None),
             },
             // Guarantees also need node state, so `Run` overwrites this placeholder.
-            Expectation::Guarantee(_) => Outcome::violated(at, ObservedValue::NotSeen),
+            Expectation::Guarantee(_) => ExpectationOutcome::violated(at, ObservedValue::NotSeen),
             Expectation::Upkeep(spec) => {
                 let cost = OperatingCost::of(observation, at);
                 if cost.satisfies(spec) {
-                    Outcome::Held(None)
+                    ExpectationOutcome::Held(None)
                 } else {
-                    Outcome::violated(at, ObservedValue::Upkeep(Box::new(cost)))
+                    ExpectationOutcome::violated(at, ObservedValue::Upkeep(Box::new(cost)))
                 }
             }
         }
@@ -316,7 +322,7 @@ fn check_event_count(
     spec: &Count,
     (start, end): (SimTime, SimTime),
     observation: &Observation,
-) -> Outcome {
+) -> ExpectationOutcome {
     let Events::Event(filter) = &spec.of;
     let count =
         observation.metrics.events_between(start, end, |event| event_matches(filter, event));
@@ -324,18 +330,18 @@ fn check_event_count(
         && spec.at_most.is_none_or(|max| count <= max)
         && spec.exactly.is_none_or(|exactly| count == exactly);
     if fits {
-        return Outcome::Held(None);
+        return ExpectationOutcome::Held(None);
     }
     let max = spec.at_most.or(spec.exactly).filter(|max| count > *max);
     let beyond = max.and_then(|max| {
         observation.metrics.event_beyond(max, (start, end), |event| event_matches(filter, event))
     });
     let Some((at, event)) = beyond else {
-        return Outcome::violated(end, ObservedValue::Events(count));
+        return ExpectationOutcome::violated(end, ObservedValue::Events(count));
     };
     let object = &event.involved_object;
     let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
-    Outcome::Broken(Failure {
+    ExpectationOutcome::Broken(ExpectationFailure {
         at,
         observed: ObservedValue::Events(count),
         about: Some((object.kind, key)),

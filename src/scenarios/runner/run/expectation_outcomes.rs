@@ -4,9 +4,7 @@ use crate::api::{Object, Pod};
 use crate::final_health::jobs::{JobState, job_state};
 use crate::final_health::services::completed_backend;
 use crate::final_health::stale_status::is_down_with_node;
-use crate::judge::{
-    ExpectationEvaluator, ExpectationOutcome, MissingSample, Outcome, SlowRequests,
-};
+use crate::judge::{ExpectationEvaluator, ExpectationOutcome, MissingSample, SlowRequests};
 use crate::kernel::{SimTime, Span};
 use crate::observe::Observation;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -54,10 +52,10 @@ impl Run {
         if let Some(report) = self.final_report.get() {
             return report.outcomes.clone();
         }
-        self.evaluate_expectations().iter().map(Outcome::to_public).collect()
+        self.evaluate_expectations()
     }
 
-    pub(super) fn evaluate_expectations(&self) -> Vec<Outcome> {
+    pub(super) fn evaluate_expectations(&self) -> Vec<ExpectationOutcome> {
         let Some(observation) = self.seen() else { return Vec::new() };
         let mut evaluator = self.evaluator.clone();
         if let Some(later) = self.finish_client_requests() {
@@ -71,7 +69,7 @@ impl Run {
             if self.ends_before_window(&expectation.value) {
                 // The run ended before the expectation's time window began, so nothing violated it. The
                 // verdict reports it as untested.
-                *outcome = Outcome::Held(None);
+                *outcome = ExpectationOutcome::Held(None);
             } else if self.plan.is_bare
                 && outcome.is_broken()
                 && let Some(id) = subject_of(&expectation.value)
@@ -79,18 +77,18 @@ impl Run {
                 && observation.outcomes.excused.contains(uid)
             {
                 // An implicit expectation ends when its object has completed or a step deletes it.
-                *outcome = Outcome::Held(None);
+                *outcome = ExpectationOutcome::Held(None);
             } else if self.plan.is_bare
                 && outcome.is_broken()
                 && let Some((kind, key)) = subject_of(&expectation.value)
                 && let Some(object) = observation.model.get(kind, &key)
                 && self.is_healthy_without_readiness(object, observation)
             {
-                *outcome = Outcome::Held(None);
+                *outcome = ExpectationOutcome::Held(None);
             } else if outcome.is_broken()
                 && subject_of(&expectation.value).is_some_and(|id| is_down_with_node(self, &id))
             {
-                *outcome = Outcome::Held(None);
+                *outcome = ExpectationOutcome::Held(None);
             }
         }
         outcomes

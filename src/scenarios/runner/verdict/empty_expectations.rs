@@ -71,12 +71,11 @@ pub(super) fn find_remark(
     run: &Run,
     number: usize,
     outcome: &ExpectationOutcome,
-    observed: &ObservedValue,
     status: VerdictStatus,
 ) -> Option<Untested> {
     match outcome {
-        ExpectationOutcome::Broken(_) if status == VerdictStatus::Failed => {
-            failure_hints::explain_failure(run, number, observed)
+        ExpectationOutcome::Broken(failure) if status == VerdictStatus::Failed => {
+            failure_hints::explain_failure(run, number, &failure.observed)
         }
         ExpectationOutcome::Held(_) if status == VerdictStatus::Passed => {
             before_window::remark_on_prior_state(run, number)

@@ -82,7 +82,7 @@ pub fn verify_claims(
             return ClaimResult::Fails(reason);
         }
         let ExpectationOutcome::Broken(finding) = outcome else { return ClaimResult::Holds };
-        let observed = observed_values::describe_value(report.verdict.observed_value(number), lang);
+        let observed = observed_values::describe_value(&finding.observed, lang);
         ClaimResult::Fails(format!(
             "{}: {observed}",
             number_format::format_timestamp(lang, finding.at)

@@ -264,7 +264,8 @@ impl ExamFile {
             (line, GradingMessage::OwnCommand.fill(lang, &[("command", command)]))
         });
         let mut shown = OrderedSet::new();
-        for (line, change) in named.into_iter().map(|line| (line, line.seen.clone())).chain(blamed)
+        for (line, change) in
+            named.into_iter().map(|line| (line, line.seen.to_string())).chain(blamed)
         {
             let entry = check.unmet.iter_mut().find(|(requirement, _)| *requirement == line.demand);
             if let Some((_, changes)) = entry.filter(|_| shown.insert(change.clone())) {

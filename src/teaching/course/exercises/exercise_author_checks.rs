@@ -302,7 +302,7 @@ fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
         Ok(verdict) if verdict.passed() => {}
         Ok(verdict) => {
             for line in verdict.lines.iter().filter(|line| !line.held) {
-                let args = [("demand", line.demand.as_str()), ("seen", line.seen.as_str())];
+                let args = [("demand", line.demand.clone()), ("seen", line.seen.to_string())];
                 errors.push(CourseMessage::SolutionFails.fill(lang, &args));
             }
             let open = verdict.open.join(", ");

@@ -193,7 +193,7 @@ impl RevisionStatus {
         for line in &mut verdict.lines {
             let Some(part) = changed_part(line) else { continue };
             line.demand = VersionCompatibilityMessage::PartOfCurrent.fill(lang, &[("part", part)]);
-            line.seen = VersionCompatibilityMessage::PartDiffers.text(lang).to_owned();
+            line.seen = VersionCompatibilityMessage::PartDiffers.text(lang).to_owned().into();
         }
     }
 }

@@ -1,11 +1,8 @@
-//! Adds to a failed check what the learner needs to understand it: refused objects, and the share of answered
-//! requests.
+//! Adds to a failed check what the learner needs to understand it: the objects that were refused.
 
 use crate::api::command_failure::ErrorDetail;
-use crate::narration::number_format::format_tenths;
 use crate::observe::CommandRun;
-use crate::runner::{ObservedRequests, ObservedValue, Run};
-use crate::scenario::expect::Expectation;
+use crate::runner::Run;
 use crate::simulation_texts::{Key as _, Lang};
 
 use crate::exercises::exercise_files::load_starter_plan;
@@ -59,26 +56,4 @@ pub(super) fn describe_refusal(exercise: &Exercise, run: &Run, lang: Lang) -> Op
         return Some(FailureDetail::NoNamespace.fill(lang, &[("name", name)]));
     }
     Some(FailureDetail::Refused.fill(lang, &[("error", error)]))
-}
-
-/// Puts the percentage of answered requests before `counts` if the expectation sets a minimum availability.
-pub(super) fn with_availability(
-    counts: String,
-    observed: &ObservedValue,
-    expectation: &Expectation,
-    lang: Lang,
-) -> String {
-    if let Expectation::Requests(spec) = expectation
-        && spec.availability_at_least.is_some()
-        && let Some(tenths) = observed.requests().and_then(answered_per_mille)
-    {
-        let args = [("percent", format_tenths(lang, tenths)), ("counts", counts)];
-        return FailureDetail::Availability.fill(lang, &args);
-    }
-    counts
-}
-
-/// Rounds down, so that a share just below its bound does not look sufficient.
-fn answered_per_mille(requests: &ObservedRequests) -> Option<u64> {
-    requests.served.checked_mul(1_000)?.checked_div(requests.served.checked_add(requests.lost)?)
 }

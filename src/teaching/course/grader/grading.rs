@@ -4,13 +4,10 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::kernel::SimTime;
-use crate::narration::{
-    expectations, fact_sentence, failure_cause, number_format, observed_values,
-};
+use crate::narration::{expectations, fact_sentence, failure_cause, number_format};
 use crate::observe::FactId;
 use crate::runner::{
-    ExpectationFailure, ExpectationOutcome, ObservedValue, Run, RunOptions, each,
-    narrow_to_deciding_part,
+    ExpectationFailure, ExpectationOutcome, Run, RunOptions, each, narrow_to_deciding_part,
 };
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -21,7 +18,7 @@ use crate::scenario::{LoadOutcome, Overrides, load};
 use crate::simulation_texts::course::CourseMessage;
 use crate::simulation_texts::{Key as _, Lang};
 
-use super::failure_details::with_availability;
+pub use super::check_observation::CheckObservation;
 use super::grading_runs::{Detail, run_checks_and_rules};
 use super::grading_seeds::check_seed;
 use super::grading_texts::GradingMessage;
@@ -56,7 +53,7 @@ pub struct CheckResult {
     pub at: Option<SimTime>,
     /// The observed value. For a question, this contains both the actual outcome and the learner's
     /// prediction.
-    pub seen: String,
+    pub seen: CheckObservation,
     /// The object involved.
     pub object: Option<String>,
     /// The time and description of the nearest cause.
@@ -96,7 +93,7 @@ impl GradeReport {
         if exercise.incident.is_some() {
             self.hide_diagnoses(exercise);
         }
-        self.shorten_observations();
+        self.lines.iter_mut().for_each(|line| line.seen.shorten());
         self.add_english_terms(exercise.lang);
         let is_untried = !exercise.kind.answers() && exercise.is_starter_text(text);
         if is_untried {
@@ -105,7 +102,7 @@ impl GradeReport {
         for line in &mut self.lines {
             line.cause = None;
             if is_untried && line.at.is_none() {
-                line.seen.clear();
+                line.seen = CheckObservation::default();
             }
         }
     }
@@ -303,7 +300,7 @@ pub(crate) fn protected_part_violations(
         demand: requirement,
         held: false,
         at: None,
-        seen: observed.fill(lang, &[("count", learner.steps.len().to_string())]),
+        seen: observed.fill(lang, &[("count", learner.steps.len().to_string())]).into(),
         object: None,
         cause: None,
         fact: None,
@@ -381,7 +378,6 @@ pub(super) fn to_check_result(
     name: String,
     expectation: &Expectation,
     outcome: &ExpectationOutcome,
-    observed: &ObservedValue,
     run: &Run,
     lang: Lang,
 ) -> CheckResult {
@@ -397,7 +393,7 @@ pub(super) fn to_check_result(
         demand: requirement,
         held: true,
         at: None,
-        seen: String::new(),
+        seen: CheckObservation::default(),
         object,
         cause: None,
         fact: None,
@@ -407,7 +403,7 @@ pub(super) fn to_check_result(
     match outcome {
         ExpectationOutcome::Held(at) => CheckResult { at: *at, ..empty },
         ExpectationOutcome::Broken(finding) => {
-            let ExpectationFailure { at, about: object_name, .. } = finding;
+            let ExpectationFailure { at, observed, about: object_name } = finding;
             let expectation = &narrow_to_deciding_part(expectation, observed);
             let fact = run.seen().and_then(|observation| {
                 failure_cause::nearest_cause(expectation, (*at, object_name.as_ref()), observation)
@@ -421,9 +417,9 @@ pub(super) fn to_check_result(
             let special = describe_command_result(expectation, run, lang)
                 .or_else(|| describe_forbidden_state(expectation, lang));
             let observed = special.unwrap_or_else(|| {
-                let text = observed_values::describe_value(observed, lang);
-                let text = with_availability(text, observed, expectation, lang);
-                with_called_port(text, expectation, run, lang)
+                let mut seen = CheckObservation::of_value(observed.clone(), expectation, lang);
+                add_called_port(&mut seen, expectation, run, lang);
+                seen
             });
             let object = object_name
                 .or_else(|| expectations::object_of(expectation).map(ToString::to_string));
@@ -433,36 +429,43 @@ pub(super) fn to_check_result(
 }
 
 /// Adds to lost requests the port that the clients call. A learner who has replaced a Service cannot look it up.
-fn with_called_port(observed: String, expectation: &Expectation, run: &Run, lang: Lang) -> String {
+fn add_called_port(seen: &mut CheckObservation, expectation: &Expectation, run: &Run, lang: Lang) {
     let missing = run.sim().world().missing_port();
     let Some((service, port)) = missing.filter(|_| matches!(expectation, Expectation::Requests(_)))
     else {
-        return observed;
+        return;
     };
     let args = [("name", service.name.to_string()), ("port", port.to_string())];
-    format!("{observed}; {}", GradingMessage::CalledPort.fill(lang, &args))
+    seen.add_detail(GradingMessage::CalledPort.fill(lang, &args));
 }
 
 /// Explains a failed check on a command's result. The grader ran the command, so the learner has not seen it.
-fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> Option<String> {
+fn describe_command_result(
+    expectation: &Expectation,
+    run: &Run,
+    lang: Lang,
+) -> Option<CheckObservation> {
     let Expectation::Eventually(window) = expectation else { return None };
     let Predicate::Answer(spec) = &window.that else { return None };
     let mut answers = run.seen()?.answers.iter();
     let (command, outcome) = answers.rfind(|(command, _)| {
         command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
     })?;
-    let (key, output) = match outcome {
-        Ok(output) if !output.trim().is_empty() => (GradingMessage::OtherOutput, output.as_str()),
-        Ok(_) | Err(_) => (GradingMessage::NoOutput, ""),
-    };
-    Some(key.fill(lang, &[("command", command.as_str()), ("output", output)]))
+    Some(match outcome {
+        Ok(output) if !output.trim().is_empty() => {
+            CheckObservation::of_output(command, output, lang)
+        }
+        Ok(_) | Err(_) => {
+            GradingMessage::NoOutput.fill(lang, &[("command", command.as_str())]).into()
+        }
+    })
 }
 
 /// Explains a failed `never(all(…))`. No single part decides it, and the learner sees only the check's note.
-fn describe_forbidden_state(expectation: &Expectation, lang: Lang) -> Option<String> {
+fn describe_forbidden_state(expectation: &Expectation, lang: Lang) -> Option<CheckObservation> {
     let Expectation::Never(window) = expectation else { return None };
     let Predicate::All(_) = &window.that else { return None };
-    Some(GradingMessage::ForbiddenState.text(lang).to_owned())
+    Some(GradingMessage::ForbiddenState.text(lang).to_owned().into())
 }
 
 /// Formats a simulation time for `lang`.

@@ -83,21 +83,14 @@ impl Findings {
         for (index, ((number, check), outcome)) in results.enumerate() {
             let expectation =
                 run.plan().expect.get(index).map_or(&check.that, |spanned| &spanned.value);
-            let observed = report.verdict.observed_value(index);
-            let mut line = to_check_result(
-                exercise.check_name(number),
-                expectation,
-                outcome,
-                observed,
-                run,
-                lang,
-            );
+            let mut line =
+                to_check_result(exercise.check_name(number), expectation, outcome, run, lang);
             // In an incident, the margin could reveal the cause.
             if !line.held && exercise.incident.is_none() {
                 super::scaling_margin::add_scaling_margin(&mut line.seen, expectation, run, lang);
             }
             if let Some(reason) = verdict::inconclusive_reason(index, run, &report, lang) {
-                (line.held, line.seen) = (false, reason);
+                (line.held, line.seen) = (false, reason.into());
             }
             if self.lines.get(&number).is_none_or(|earlier| earlier.held && !line.held) {
                 self.lines.insert(number, CheckResult { case: trial.name(), ..line });
@@ -235,8 +228,7 @@ fn grade_plan(
         && let Some(line) = lines.iter_mut().find(|line| !line.held)
         && let Some(refusal) = describe_refusal(exercise, &evidence.run, lang)
     {
-        line.seen =
-            if line.seen.is_empty() { refusal } else { format!("{}; {refusal}", line.seen) };
+        line.seen.add_detail(refusal);
     }
     if let Some((baseline, evidence)) = baseline.zip(evidence.as_ref()) {
         let broken = baseline.violations(exercise, &evidence.run, lang).into_iter();
@@ -270,15 +262,18 @@ fn check_rules(
         let change = rule.that.find_rejected_change(evidence, false, lang);
         if let Some(change) = change.filter(|change| is_concealed || change.wanted.is_some()) {
             line.object = Some(change.object);
-            line.seen = match change.wanted.filter(|_| !is_exam || is_working && !change.is_exact) {
+            let message = match change.wanted.filter(|_| !is_exam || is_working && !change.is_exact)
+            {
                 Some(wanted) => GradingMessage::Wanted
                     .fill(lang, &[("change", change.description), ("wanted", wanted)]),
                 None => change.description,
             };
+            line.seen = message.into();
         } else if line.seen.is_empty() && has_consequence {
             // An author may use `not` to hide a field from the learner. So name the deciding field only if
             // the learner sees the rule's `otherwise` text instead of this message.
-            line.seen = rule.that.describe_deciding_field(evidence, lang).unwrap_or_default();
+            line.seen =
+                rule.that.describe_deciding_field(evidence, lang).unwrap_or_default().into();
         }
         line
     });
@@ -339,7 +334,7 @@ fn build_untimed_check_result(
         demand: requirement.to_owned(),
         held: violation.is_none(),
         at: None,
-        seen: violation.unwrap_or_default(),
+        seen: violation.unwrap_or_default().into(),
         object: None,
         cause: None,
         fact: None,

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `grading` | grades the learner's file |
 //! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra test cases and additional seeds |
-//! | `failure_details` | refused objects and percentages in a failed check |
+//! | `check_observation` `failure_details` | what a check observed; refused objects in a failed check |
 //! | `scaling_margin` | how close an autoscaler was to adding pods when requests were lost |
 //! | `regrading` | what must not cost a working repair its mark |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
@@ -16,6 +16,7 @@
 
 #[doc(hidden)]
 pub mod answer_recheck;
+mod check_observation;
 mod common_mistakes;
 pub mod exercise_attempt;
 mod failure_details;

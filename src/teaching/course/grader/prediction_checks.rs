@@ -52,7 +52,7 @@ pub(super) fn grade_answers(
         // Do not reveal the correct answer; the learner can find it in the run.
         let mut line = hide_correct_answer(line, (&answer, &truth.value), lang);
         if let Err(message) = exercise.check_choice(question, &answer.shown()) {
-            line.seen = message;
+            line.seen = message.into();
         } else if let (LearnerAnswer::Number(number), "s") = (&answer, question.unit.as_str())
             && is_within_tolerance(
                 &LearnerAnswer::Number(number * 60.0),
@@ -62,7 +62,7 @@ pub(super) fn grade_answers(
         {
             let number = localize_decimal(lang, &format_number(*number));
             (line.seen, is_misread) =
-                (AnswerText::MeantMinutes.fill(lang, &[("number", number)]), true);
+                (AnswerText::MeantMinutes.fill(lang, &[("number", number)]).into(), true);
         }
         line
     });
@@ -102,8 +102,8 @@ fn grade_answer(
         at: truth.at,
         // Show the value only once if both are equal.
         seen: match sides.0 == sides.1 {
-            true => CourseMessage::Right.fill(lang, &[("answer", sides.0.as_str())]),
-            false => CourseMessage::Sides.fill(lang, &args),
+            true => CourseMessage::Right.fill(lang, &[("answer", sides.0.as_str())]).into(),
+            false => CourseMessage::Sides.fill(lang, &args).into(),
         },
         object: None,
         cause: None,
@@ -128,7 +128,7 @@ fn hide_correct_answer(
         _ => CourseMessage::NotYet,
     };
     let feedback = key.fill(lang, &[("answer", submitted.as_str())]);
-    CheckResult { at: None, seen: feedback, sides: Some((submitted, String::new())), ..line }
+    CheckResult { at: None, seen: feedback.into(), sides: Some((submitted, String::new())), ..line }
 }
 
 fn format_number(number: f64) -> String {
@@ -199,7 +199,7 @@ fn correct_answers(exercise: &Exercise) -> Result<Vec<CorrectAnswer>, String> {
             outcomes.iter().find(|outcome| outcome.is_broken())
         {
             let name = &question.name;
-            return Err(format!("{}: {name}: {} ({})", exercise.id, broken.seen, broken.at));
+            return Err(format!("{}: {name}: {} ({})", exercise.id, broken.observed, broken.at));
         }
         let value = correct_answer(&question.is, outcomes.first().copied(), &run);
         found.push(value.ok_or_else(|| format!("{}: {}", exercise.id, question.name))?);

@@ -3,6 +3,7 @@
 //! Two targets that keep the same number of pods lose the same requests, so the count of losses alone does not show
 //! that one of them is closer to a solution.
 
+use super::check_observation::CheckObservation;
 use crate::api::HorizontalPodAutoscaler;
 use crate::narration::autoscaling::{ValueUnit, decision_history, scale_target};
 use crate::observe::FactKind;
@@ -14,8 +15,8 @@ use crate::wire::Note;
 crate::texts! {
     enum MarginText {
         BeforeLosses {
-            tr: "{seen}; kayıplardan önce {pods} podun kullanımı HPA hedefinin %{share} kadarıydı (%{usage}/%{target}); HPA, bu oran %100'ü yeterince aşınca pod ekler",
-            en: "{seen}; before the losses, {pods} pod(s) ran at {share}% of the HPA's target ({usage}%/{target}%); it adds pods once that is far enough above 100%",
+            tr: "kayıplardan önce {pods} podun kullanımı HPA hedefinin %{share} kadarıydı (%{usage}/%{target}); HPA, bu oran %100'ü yeterince aşınca pod ekler",
+            en: "before the losses, {pods} pod(s) ran at {share}% of the HPA's target ({usage}%/{target}%); it adds pods once that is far enough above 100%",
         },
     }
 }
@@ -23,19 +24,19 @@ crate::texts! {
 /// Adds the margin to what a failed check of requests has `seen`, if the run has an autoscaler with a utilization
 /// target.
 pub(super) fn add_scaling_margin(
-    seen: &mut String,
+    seen: &mut CheckObservation,
     expectation: &Expectation,
     run: &Run,
     lang: Lang,
 ) {
     if matches!(expectation, Expectation::Requests(_))
-        && let Some(text) = with_margin(seen, run, lang)
+        && let Some(text) = describe_margin(run, lang)
     {
-        *seen = text;
+        seen.add_detail(text);
     }
 }
 
-fn with_margin(seen: &str, run: &Run, lang: Lang) -> Option<String> {
+fn describe_margin(run: &Run, lang: Lang) -> Option<String> {
     let observation = run.seen()?;
     let (lost_at, first_loss) = observation.facts.iter().find_map(|(_, fact)| {
         let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
@@ -52,7 +53,6 @@ fn with_margin(seen: &str, run: &Run, lang: Lang) -> Option<String> {
     // The report has thousandths of a percent.
     let (usage, target) = (reading.value? / 1_000, reading.target / 1_000);
     let args = [
-        ("seen", seen.to_owned()),
         ("pods", decision.current.to_string()),
         ("share", (usage * 100).checked_div(target)?.to_string()),
         ("usage", usage.to_string()),

@@ -1,11 +1,8 @@
 //! Prepares a verdict for the learner: removes what would reveal an answer, and explains the Turkish terms.
-//!
-//! `GradeReport::hide_causes` is public and receives only the finished sentences, because `CheckResult` is a struct of
-//! 0.1.0 and cannot gain a field for the observed value. So this module reads those sentences. It changes no mark.
 
+use crate::runner::ObservedValue;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
-use crate::simulation_texts::verdict::ObservationText;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::grading::{CheckResult, GradeReport};
@@ -23,8 +20,8 @@ const TERMS: [(&str, &str); 6] = [
     ("eviction", "tahliye"),
 ];
 
-/// Whether `seen`, the observed value of a failed `all`, begins with the subject of this part.
-fn is_subject_of(part: &Predicate, seen: &str) -> bool {
+/// Whether this part of a failed `all` examines the same subject as the part that decided it.
+fn is_subject_of(part: &Predicate, seen: Option<&ObservedValue>) -> bool {
     let subject = if let Predicate::Ready(spec) | Predicate::Available(spec) = part {
         Some(spec.of.value.to_string())
     } else if let Predicate::RolledOut(spec) = part {
@@ -36,12 +33,13 @@ fn is_subject_of(part: &Predicate, seen: &str) -> bool {
     } else {
         None
     };
-    subject.is_some_and(|subject| seen.starts_with(&format!("{subject}: ")))
+    let deciding = seen.and_then(ObservedValue::deciding_operand);
+    deciding.is_some_and(|label| subject.as_ref() == Some(&label.subject))
 }
 
 /// The consequence of a failed predicate for the application. `None` if the predicate's own description
 /// already states it.
-fn consequence(predicate: &Predicate, seen: &str) -> Option<GradingMessage> {
+fn consequence(predicate: &Predicate, seen: Option<&ObservedValue>) -> Option<GradingMessage> {
     match predicate {
         // Say only what is true of each part that may have failed.
         Predicate::All(parts) => {
@@ -81,16 +79,10 @@ fn consequence(predicate: &Predicate, seen: &str) -> Option<GradingMessage> {
 
 /// Describes the first ready replica count in `seen` that is too low. Without revealing a cause, this
 /// explains why a workload that was scaled down fails although all of its pods are ready.
-fn replica_shortfall(seen: &str, lang: Lang) -> Option<String> {
-    seen.split("; ").find_map(|part| {
-        let text = part.rsplit(": ").next()?;
-        let mut counts = text.split([' ', ',']).filter_map(|word| word.parse::<u32>().ok());
-        let (first, second) = (counts.next()?, counts.next()?);
-        let args = [("have", first.min(second)), ("wanted", first.max(second))];
-        let args = args.map(|(name, count)| (name, count.to_string()));
-        (first != second && ObservationText::Ready.fill(lang, &args) == text)
-            .then(|| GradingMessage::TooFewReady.fill(lang, &args))
-    })
+fn replica_shortfall(seen: Option<&ObservedValue>, lang: Lang) -> Option<String> {
+    let count = seen?.ready_shortfall()?;
+    let args = [("have", count.actual.to_string()), ("wanted", count.desired.to_string())];
+    Some(GradingMessage::TooFewReady.fill(lang, &args))
 }
 
 /// Whether the message of a failed rule names a field or a predicate, and so may reveal the cause.
@@ -102,24 +94,6 @@ pub(super) fn names_a_field(rule: &ObjectRule) -> bool {
     }
 }
 
-/// Shortens a command's output to fit into a sentence. An HTML page is replaced by its title.
-fn summarize_output(output: &str) -> String {
-    const CHARS_MAX: usize = 200;
-    let title = output.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>"));
-    let words: Vec<&str> = title.map_or(output, |(title, _)| title).split_whitespace().collect();
-    let mut line = words.join(" ");
-    if let Some((end, _)) = line.char_indices().nth(CHARS_MAX) {
-        line.replace_range(end.., "…");
-    }
-    line
-}
-
-/// Returns the text that precedes `placeholder` in `message`, beginning at the nearest `start` character.
-fn words_before<'t>(message: &'t str, start: char, placeholder: &str) -> &'t str {
-    let head = message.split_once(placeholder).map_or(message, |(head, _)| head);
-    &head[head.rfind(start).unwrap_or(0)..]
-}
-
 impl Exercise {
     /// Whether the result of a rule describes a change that the learner made. Only then does it have an object.
     pub(crate) fn is_own_change(&self, line: &CheckResult) -> bool {
@@ -128,30 +102,13 @@ impl Exercise {
 }
 
 impl GradeReport {
-    /// Shortens command output and omits latencies that were not measured. JSON grade reports are not
-    /// shortened in this way.
-    pub(super) fn shorten_observations(&mut self) {
-        for lang in [Lang::Tr, Lang::En] {
-            let latency = words_before(ObservationText::Requests.text(lang), ';', "{latency}");
-            let printed = words_before(GradingMessage::OtherOutput.text(lang), '`', "{output}");
-            for line in &mut self.lines {
-                line.seen = match line.seen.split_once(printed) {
-                    Some((command, output)) => {
-                        [command, printed, &summarize_output(output)].concat()
-                    }
-                    None => line.seen.replace(&format!("{latency}-"), ""),
-                };
-            }
-        }
-    }
-
     /// Replaces the failure messages of an incident with their consequences for the application. The original
     /// messages could reveal the cause, which the learner has to find.
     pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
         let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
             let name = exercise.check_name(number);
             let seen =
-                self.lines.iter().find(|line| line.name == name).map_or("", |line| &line.seen);
+                self.lines.iter().find(|line| line.name == name).and_then(|line| line.seen.value());
             let message = match &check.that {
                 Expectation::Always(spec) => consequence(&spec.that, seen),
                 Expectation::Never(spec) => {
@@ -187,13 +144,15 @@ impl GradeReport {
             });
             if let Some((line, text)) = failed.zip(text) {
                 if exercise.is_own_change(line) {
-                    line.seen =
-                        stated.map_or(line.seen.clone(), |text| format!("{text} ({})", line.seen));
+                    if let Some(text) = stated {
+                        line.seen = format!("{text} ({})", line.seen).into();
+                    }
                     continue;
                 }
                 let is_counted = stated.is_none() && message == Some(GradingMessage::PodsNotReady);
-                let counts = replica_shortfall(&line.seen, exercise.lang).filter(|_| is_counted);
-                line.seen = counts.unwrap_or_else(|| text.to_owned());
+                let counts =
+                    replica_shortfall(line.seen.value(), exercise.lang).filter(|_| is_counted);
+                line.seen = counts.unwrap_or_else(|| text.to_owned()).into();
             }
         }
     }
@@ -214,7 +173,9 @@ impl GradeReport {
         self.lines.push(CheckResult {
             name: String::new(),
             demand: AnswerText::TwoWay.fill(exercise.lang, &[("count", answers.len().to_string())]),
-            seen: AnswerText::SomeWrong.fill(exercise.lang, &[("answers", answers.join(", "))]),
+            seen: AnswerText::SomeWrong
+                .fill(exercise.lang, &[("answers", answers.join(", "))])
+                .into(),
             sides: Some((answers.join(", "), String::new())),
             ..wrong
         });
@@ -231,11 +192,7 @@ impl GradeReport {
     /// that introduces them.
     pub(super) fn add_english_terms(&mut self, lang: Lang) {
         for line in self.lines.iter_mut().filter(|line| lang == Lang::Tr && line.sides.is_none()) {
-            for text in
-                [&mut line.seen].into_iter().chain(line.cause.as_mut().map(|(_, text)| text))
-            {
-                *text = with_english_terms(text);
-            }
+            line.seen = with_english_terms(&line.seen.to_string()).into();
         }
     }
 }

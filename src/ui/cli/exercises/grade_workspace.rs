@@ -168,7 +168,7 @@ fn grade_readable_file(
     let mut verdict = grade_submission(exercise, submission, first_seed(exercise), lang)?;
     revision.neutralize_messages(&mut verdict, lang);
     let checks = verdict.lines.iter().map(|line| {
-        json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
+        json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen.to_string()})
     });
     let mut grade = json!({"checks": checks.collect::<Vec<_>>(), "unanswered": verdict.open});
     let mut remarks = verdict.remarks(exercise);

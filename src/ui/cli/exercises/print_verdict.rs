@@ -124,7 +124,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     screen.write_wrapped(&format!("  {sign} "), &text, paint, 4);
     let mut detail = |text: String| screen.write_wrapped("      ", &text, CliTextStyle::Plain, 16);
     if line.sides.is_some() {
-        detail(line.seen.clone());
+        detail(line.seen.to_string());
         return;
     }
     if line.held {
@@ -135,12 +135,14 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     }
     match line.at {
         Some(at) => {
-            let args =
-                [("at", number_format::compact_timestamp(lang, at)), ("seen", line.seen.clone())];
+            let args = [
+                ("at", number_format::compact_timestamp(lang, at)),
+                ("seen", line.seen.to_string()),
+            ];
             detail(CourseMessage::Seen.fill(lang, &args));
         }
         None if line.seen.is_empty() => {}
-        None => detail(CourseMessage::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
+        None => detail(CourseMessage::SeenPlain.fill(lang, &[("seen", line.seen.to_string())])),
     }
     if let Some(object) = &line.object {
         detail(CourseMessage::About.fill(lang, &[("object", object.as_str())]));

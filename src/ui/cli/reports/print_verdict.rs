@@ -306,8 +306,7 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
         }
         print_status_line(status, &title, screen);
         if let (VerdictStatus::Failed, ExpectationOutcome::Broken(violation)) = (status, outcome) {
-            let observed = report.verdict.observed_value(number);
-            print_violation(&expectation.value, observed, violation.at, screen);
+            print_violation(&expectation.value, &violation.observed, violation.at, screen);
         }
     }
     limiter.print_omitted_counts(screen);

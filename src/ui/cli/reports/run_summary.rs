@@ -102,8 +102,8 @@ pub(crate) fn add_causes(value: &mut Value, run: &Run, report: &RunReport, lang:
         let problem = problems.iter().find(|problem| problem.expectation() == Some(number));
         let replayed = problem.and_then(|problem| causes.steps_of(problem, run, lang).pop()?.fact);
         let nearest = || {
-            let observed = report.verdict.observed_value(number);
-            let expectation = crate::runner::narrow_to_deciding_part(&expected.value, observed);
+            let expectation =
+                crate::runner::narrow_to_deciding_part(&expected.value, &failure.observed);
             nearest_cause(&expectation, (failure.at, failure.about.as_ref()), observation)
                 .filter(|fact| !observation.facts.is_beginning(*fact))
         };
@@ -234,7 +234,7 @@ fn expectations_json(run: &Run, report: &RunReport, lang: Lang) -> Value {
                 ExpectationOutcome::Held(at) => value["at_ns"] = json!(at.map(|at| at.as_nanos())),
                 ExpectationOutcome::Broken(violation) => {
                     value["at_ns"] = json!(violation.at.as_nanos());
-                    value["seen"] = json!(violation.seen);
+                    value["seen"] = json!(violation.observed.to_string());
                     value["cause"] = Value::Null;
                 }
             }

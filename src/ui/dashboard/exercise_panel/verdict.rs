@@ -133,7 +133,7 @@ impl TaskPanel<'_> {
         )];
         let mut under = |text: String| links.push(link(1, Text::plain(text)));
         if let Some((submitted, _)) = &line.sides {
-            under(line.seen.clone());
+            under(line.seen.to_string());
             let first = self.record.first.get(&line.name);
             // The stored number uses a decimal point, and the displayed answer includes its unit.
             let first = first.map(|first| localize_decimal(lang, first));
@@ -155,11 +155,14 @@ impl TaskPanel<'_> {
         match at {
             Some(at) => {
                 under(
-                    ExercisePanelText::Seen.fill(lang, &[("at", at), ("seen", line.seen.clone())]),
+                    ExercisePanelText::Seen
+                        .fill(lang, &[("at", at), ("seen", line.seen.to_string())]),
                 );
             }
             None if line.seen.is_empty() => {}
-            None => under(ExercisePanelText::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
+            None => {
+                under(ExercisePanelText::SeenPlain.fill(lang, &[("seen", line.seen.to_string())]))
+            }
         }
         if let Some(object) = &line.object {
             under(ExercisePanelText::About.fill(lang, &[("object", object.as_str())]));

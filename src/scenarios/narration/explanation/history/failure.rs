@@ -93,12 +93,11 @@ impl Explainer<'_> {
         let (mut explanation, last_step) = explained
             .filter(|(explanation, _)| explanation.at < self.now)
             .unwrap_or_else(|| (Explanation { at: failure.at, ..Explanation::default() }, None));
-        let observed = report.verdict.observed_value(number);
         let unmet = self.problem(
             EarlierText::NotMet,
             &[
                 ("expectation", &expectations::title(expectation, self.lang)),
-                ("seen", &observed_values::describe_value(observed, self.lang)),
+                ("seen", &observed_values::describe_value(&failure.observed, self.lang)),
             ],
         );
         explanation.diagnosis.insert(0, unmet.because(self.latency_findings(number)));

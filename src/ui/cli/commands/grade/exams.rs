@@ -378,7 +378,7 @@ fn describe_failure(
     let cause = line.cause.as_ref().filter(|_| details == Details::All).map(|(_, text)| text);
     json!({
         "requirement": line.demand, "object": line.object.as_ref().filter(|_| is_shown),
-        "seen": is_shown.then_some(&line.seen), "cause": cause,
+        "seen": is_shown.then(|| line.seen.to_string()), "cause": cause,
     })
 }
 

@@ -127,7 +127,11 @@ impl Exercises {
                 session.panes[view].selected = Some(LineSelection::On(Target::Object(kind, key)));
             }
         }
-        let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
+        let detail = if line.sides.is_some() || line.held {
+            line.demand.clone()
+        } else {
+            line.seen.to_string()
+        };
         let args = [
             ("at", number_format::compact_timestamp(lang, floor_to_tenth(at))),
             ("seen", detail.clone()),
