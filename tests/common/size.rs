@@ -112,7 +112,7 @@ pub fn sample_by_kind<T, K: Ord>(
 /// submission type and grading method.
 pub fn sampled_exercise_ids() -> Vec<&'static str> {
     sample_by_kind(prova_course::embedded_assets::exercise_ids(), 1, |id| {
-        let loaded = prova_course::load_embedded_exercise(id);
+        let loaded = prova_course::localized_exercise(id, prova_ui_texts::Lang::Tr);
         let exercise = loaded.and_then(|loaded| loaded.value).expect(id);
         let features =
             [exercise.incident.is_some(), exercise.shrink_to.is_some(), exercise.files.is_empty()];

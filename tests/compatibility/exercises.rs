@@ -2,8 +2,9 @@
 
 use prova_course::{
     ExerciseState, LearnerProgress, embedded_assets, exercise_revision, learner_progress,
-    load_embedded_exercise,
+    localized_exercise,
 };
+use prova_ui_texts::Lang;
 use serde_json::{Value, json};
 
 use crate::folder::{CommandOutput, TestDir, split_args};
@@ -28,7 +29,7 @@ fn first_exercise_grade(output: &CommandOutput) -> Value {
     output.json()["exercises"][0].clone()
 }
 
-fn read_progress(folder: &TestDir) -> Progress {
+fn read_progress(folder: &TestDir) -> LearnerProgress {
     learner_progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap()
 }
 
@@ -161,7 +162,8 @@ fn file_from_an_older_exercise_revision_is_detected_by_content() {
         let folder = TestDir::empty("earlier");
         let once = || folder.run(&format!("learn {id} --once"));
         assert!(!once().contains("This exercise"), "{id}");
-        let earlier = embedded_assets::text(&embedded_assets::path_of(id, "earlier.ron")).unwrap();
+        let earlier =
+            embedded_assets::text(&embedded_assets::exercise_file_path(id, "earlier.ron")).unwrap();
         folder.write(&format!("alistirmalar/{id}/{file}"), earlier);
         let output = once();
         assert!(output.contains(CHANGED) && !output.contains(FORBIDDEN_EDIT), "{output:?}");
@@ -175,7 +177,7 @@ fn detects_changes_to_built_in_exercise_started_in_older_release() {
     let folder = TestDir::empty("built-in");
     let mut unchanged = 0;
     for (id, begun) in released.lines().filter_map(|line| line.split_once(' ')) {
-        let exercise = load_embedded_exercise(id).unwrap().value.unwrap();
+        let exercise = localized_exercise(id, Lang::Tr).unwrap().value.unwrap();
         folder.write(&exercise_revision::workspace_path(&exercise, "text.md"), exercise.text());
         // The runs of these exercises have changed, but their answers still pass.
         let is_equivalent = ["02-b", "09-f", "12-a", "14-c"].contains(&&id[..4]);
@@ -198,7 +200,7 @@ fn exercise_of_0_12_0_counts_as_changed_only_if_an_answer_that_passed_can_fail()
         ("10-x-kesilmeyen-faturalar", "4b7f8a8a5bbe953b", false),
         ("19-b-cronjob", "7321d17327735888", false),
     ] {
-        let exercise = load_embedded_exercise(id).unwrap().value.unwrap();
+        let exercise = localized_exercise(id, Lang::Tr).unwrap().value.unwrap();
         folder.write(&exercise_revision::workspace_path(&exercise, "revision.txt"), begun);
         let found = exercise_revision::RevisionStatus::from_workspace(&exercise, &folder);
         assert_eq!(found.notice().is_some(), is_changed, "{id}");

@@ -8,6 +8,7 @@ use prova_book_builder::scenario_measurements::load_plan;
 use prova_book_builder::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use prova_book_builder::static_cluster_picture::draw;
 use prova_course::quiz::QuizKind;
+use prova_ui_texts::Lang;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -156,9 +157,9 @@ fn drawing_a_diagram_before_its_event_occurs_returns_an_error() {
         let mut drawing = all().find(|entry| entry.id == id).expect(id).clone();
         let plan = load_plan(&scenario_file(&drawing.run), (None, &[]), &ProjectDirectory(root()))
             .expect(id);
-        assert!(draw(plan.clone(), &drawing).is_ok(), "{id}");
+        assert!(draw(Lang::Tr, plan.clone(), &drawing).is_ok(), "{id}");
         drawing.at = early.to_owned();
-        assert!(draw(plan, &drawing).is_err(), "{id}");
+        assert!(draw(Lang::Tr, plan, &drawing).is_err(), "{id}");
     }
 }
 

@@ -7,6 +7,7 @@ use std::path::Path;
 
 use proptest::prelude::*;
 use prova_course::embedded_assets;
+use prova_ui_texts::Lang;
 use serde_json::Value;
 use zip::write::SimpleFileOptions;
 
@@ -43,7 +44,8 @@ fn answer_path() -> String {
 fn upload(name: &str, is_right: bool) -> Vec<File> {
     let files = if name.starts_with("01-b") {
         let task = embedded_assets::exercise_file_path(EXERCISE, "exercise.ron");
-        let exercise = prova_course::load_embedded_exercise(EXERCISE).unwrap().value.expect(&task);
+        let exercise =
+            prova_course::localized_exercise(EXERCISE, Lang::Tr).unwrap().value.expect(&task);
         let revision = prova_course::exercise_revision::fingerprint(&exercise);
         vec![entry("answer.ron", &answer(is_right)), entry("revision.txt", &revision)]
     } else {

@@ -5,7 +5,8 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use prova_course::quiz::{Quiz, QuizKind, chapter_quiz};
+use prova_course::quiz::{Quiz, QuizKind, localized_quiz};
+use prova_ui_texts::Lang;
 
 /// Runs `prova` with `typed` as stdin and returns the exit code, stdout and stderr.
 fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {
@@ -26,7 +27,7 @@ fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {
 
 /// Returns the correct answers to a chapter's quiz, one per line.
 fn right_answers(id: &str) -> String {
-    let questions = chapter_quiz(id).unwrap().value.unwrap();
+    let questions = localized_quiz(id, Lang::Tr).unwrap().value.unwrap();
     let line = |quiz: &Quiz| match &quiz.kind {
         QuizKind::Choice(_) => {
             let numbered = quiz.choices().into_iter().enumerate().filter(|(_, entry)| entry.right);
@@ -48,7 +49,7 @@ fn right_answers(id: &str) -> String {
 fn correct_answers_pass_the_quiz() {
     for number in ["02", "03", "05", "12", "14", "17"] {
         let (code, out, _) = run_prova(&["quiz", number], &right_answers(number));
-        let all = chapter_quiz(number).unwrap().value.unwrap().len();
+        let all = localized_quiz(number, Lang::Tr).unwrap().value.unwrap().len();
         assert_eq!(code, 0, "{number}: {out}");
         assert!(out.contains(&format!("puan: {all}/{all}")), "{out}");
         assert!(!out.contains("yanlış\n"), "{out}");
@@ -57,7 +58,7 @@ fn correct_answers_pass_the_quiz() {
 
 #[test]
 fn quiz_explains_a_wrong_answer_and_fails_on_early_eof() {
-    let first = &chapter_quiz("12").unwrap().value.unwrap()[0];
+    let first = &localized_quiz("12", Lang::Tr).unwrap().value.unwrap()[0];
     let wrong =
         first.choices().iter().position(|option| option.note.contains("Eski lider")).unwrap();
     let (code, out, _) = run_prova(&["sinama", "12"], &format!("{}\n", wrong + 1));

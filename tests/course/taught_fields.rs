@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 
 use prova_course::embedded_assets::{chapter_paths, exercise_file_path, exercise_ids, text};
 use prova_course::exercise_revision::{RevisionStatus, workspace_path};
-use prova_course::{Exercise, load_embedded_exercise};
+use prova_course::{Exercise, localized_exercise};
 use prova_scenario::diagnostic::Diagnostics;
 use prova_scenario::source::{FileId, InMemorySources, SourceFile};
 use prova_scenario::yaml::parse_yaml_documents;
+use prova_ui_texts::Lang;
 use regex_lite::Regex;
 use serde_json::Value;
 
@@ -128,7 +129,7 @@ fn added_fields(exercise: &Exercise) -> Fields {
 }
 
 fn exercises() -> Vec<Exercise> {
-    let load = |id| load_embedded_exercise(id).unwrap().value.unwrap();
+    let load = |id| localized_exercise(id, Lang::Tr).unwrap().value.unwrap();
     exercise_ids().into_iter().map(load).collect()
 }
 
@@ -157,7 +158,7 @@ fn added_fields_are_found_in_manifests_patches_and_commands() {
         ("10-x-kesilmeyen-faturalar", "pod.spec.containers.env.valueFrom.secretKeyRef.key"),
         ("06-x-baslamayan-rapor", "kubectl set resources"),
     ] {
-        let fields = added_fields(&load_embedded_exercise(id).unwrap().value.unwrap());
+        let fields = added_fields(&localized_exercise(id, Lang::Tr).unwrap().value.unwrap());
         assert!(fields.contains(field), "{id}: {fields:?}");
         assert!(!fields.contains("pod.spec.containers.image"), "{id}: {fields:?}");
     }
@@ -179,7 +180,7 @@ fn exercises_follow_the_chapters_and_need_no_scenario_file_before_chapter_11() {
 
 #[test]
 fn rewording_a_task_does_not_outdate_a_folder_of_the_first_release() {
-    let exercise = load_embedded_exercise("07-b-uzayan-bekleyis").unwrap().value.unwrap();
+    let exercise = localized_exercise("07-b-uzayan-bekleyis", Lang::Tr).unwrap().value.unwrap();
     let task = text(&exercise_file_path(&exercise.id, "text.en.md")).unwrap();
     let (stored, _) = task.split_once("Turkish names:").unwrap();
     let status = |task: String| {

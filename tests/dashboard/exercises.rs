@@ -6,9 +6,7 @@ use prova_course::embedded_assets::WorkspaceSources;
 use prova_course::exercise_attempt::{MORE_SEEDS, grade_attempt, grade_with_seed};
 use prova_course::exercise_schema::localized_exercise;
 use prova_course::grading::load_embedded;
-use prova_course::{
-    ExerciseState, LearnerProgress, embedded_assets, load_embedded_exercise, load_submission,
-};
+use prova_course::{ExerciseState, LearnerProgress, embedded_assets, load_submission};
 use prova_dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
 use prova_dashboard::plain_text_renderer::sentences;
 use prova_kernel::SimTime;
@@ -378,7 +376,8 @@ fn submission_without_required_fault_step_is_rejected_before_extra_seeds_run() {
 fn failing_seed_is_compared_with_a_passing_one() {
     // Fake a failure on seed 13, since a real one cannot be produced on demand.
     let id = "14-b-alarmi-kisalt";
-    let exercise = load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+    let exercise =
+        localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "solution.ron").value.expect("a solution");
     let result = grade_attempt(&exercise, submission, Lang::Tr).expect("judged");
     let mut lines = result.verdict.lines.clone();
@@ -411,7 +410,7 @@ fn failing_seed_is_compared_with_a_passing_one() {
 fn all_exercise_files_open_at_all_screen_sizes() {
     for id in crate::size::sampled_exercise_ids() {
         let loaded =
-            load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+            localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {
             // Programming exercises work only on the command line.
             let refused = App::new(DisplayOptions::default(), LearnerProgress::default()).sit(id);
@@ -425,7 +424,7 @@ fn all_exercise_files_open_at_all_screen_sizes() {
                 assert!(!screen_text(&mut app).is_empty());
             }
             keys(&mut app, "g 1 2 tab tab tab l esc h esc");
-            let done = load_embedded_exercise(id)
+            let done = localized_exercise(id, Lang::Tr)
                 .and_then(|loaded| loaded.value)
                 .is_some_and(|loaded| !loaded.needs_more_seeds());
             let expected = if done && file == "solution.ron" {
@@ -452,7 +451,8 @@ fn explanations_scroll_into_view_after_correct_answers() {
 #[test]
 fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
     let id = "14-b-alarmi-kisalt";
-    let exercise = load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+    let exercise =
+        localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "start").value.expect("its start");
     let attempt = Box::new(grade_attempt(&exercise, submission, Lang::Tr).expect("judged"));
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
@@ -465,7 +465,7 @@ fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
 
 #[test]
 fn compound_check_reports_the_failing_object() {
-    let exercise = load_embedded_exercise("10-x-kesilmeyen-faturalar")
+    let exercise = localized_exercise("10-x-kesilmeyen-faturalar", Lang::Tr)
         .and_then(|loaded| loaded.value)
         .expect("it");
     let submission = load_embedded(&exercise, "start").value.expect("its start");

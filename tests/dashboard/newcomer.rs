@@ -2,7 +2,7 @@
 
 use prova_course::exercise_attempt::MORE_SEEDS;
 use prova_course::lesson_steps::{LessonStep, load_lesson};
-use prova_course::{LearnerProgress, load_embedded_exercise};
+use prova_course::{LearnerProgress, localized_exercise};
 use prova_dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
 use prova_dashboard::plain_text_renderer::sentences;
 use prova_ui_texts::Lang;
@@ -15,7 +15,10 @@ fn small_screen_options() -> DisplayOptions {
 }
 
 fn exercise_start_text(id: &str) -> String {
-    load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise").start_text()
+    localized_exercise(id, Lang::Tr)
+        .and_then(|loaded| loaded.value)
+        .expect("an exercise")
+        .start_text()
 }
 
 fn open_chapter(id: &str) -> App {

@@ -67,10 +67,10 @@ pub use saved_progress::{learner_progress, progress_recovery};
 #[doc(hidden)]
 pub use saved_progress::{lesson_progress, shown_solutions};
 
-pub use exercises::exercise_schema::{Exercise, load_embedded_exercise};
+pub use exercises::exercise_schema::{Exercise, localized_exercise};
 pub use grader::exercise_attempt::{ExerciseAttempt, GradedRun, grade_attempt};
 pub use grader::grading::{
     CheckResult, GradeReport, Submission, grade_extra_seeds, grade_submission, load_submission,
 };
-pub use lessons::chapter::{Chapter, chapter};
+pub use lessons::chapter::{Chapter, localized_chapter};
 pub use saved_progress::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};

@@ -294,13 +294,13 @@ fn set_code_apart(block: &mut Block) {
 mod tests {
     use super::*;
     use crate::course::grading::load_embedded;
-    use crate::course::{LearnerProgress, grade_attempt, load_embedded_exercise};
+    use crate::course::{LearnerProgress, grade_attempt, localized_exercise};
     use crate::dashboard::effective_keymap::Keymap;
     use crate::dashboard::screen_reader::describe_page;
 
     fn render_task(id: &str, file: &str) -> String {
         let exercise =
-            load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+            localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file");
         let graded = grade_attempt(&exercise, work, Lang::Tr).expect("judged");
         let mut progress = LearnerProgress::default();

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use prova_course::answer_recheck::answer_passes;
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
-use prova_course::exercise_schema::load_embedded_exercise;
+use prova_course::exercise_schema::localized_exercise;
 use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
 use prova_course::progress_recovery::recover_progress;
@@ -15,6 +15,7 @@ use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_scenario::format_version::NewerFormatVersion;
 use prova_scenario::source::InMemorySources;
 use prova_ui_texts::Key as _;
+use prova_ui_texts::Lang;
 
 use crate::host::BrowserHost;
 use crate::store::file_name;
@@ -211,7 +212,8 @@ impl BrowserHost {
         let conflicts = files.iter().filter(|(name, text)| self.has_other_text(name, text));
         let mut ids: BTreeSet<&str> = conflicts.filter_map(|(name, _)| exercise_of(name)).collect();
         ids.retain(|id| {
-            let Some(exercise) = load_embedded_exercise(id).and_then(|loaded| loaded.value) else {
+            let Some(exercise) = localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value)
+            else {
                 return false;
             };
             let mut merged = InMemorySources::new();

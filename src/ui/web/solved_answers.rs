@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use prova_course::answer_recheck::AnswerRecheck;
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
-use prova_course::exercise_schema::load_embedded_exercise;
+use prova_course::exercise_schema::localized_exercise;
 use prova_course::learner_progress::fingerprint;
 use prova_course::{Exercise, ExerciseState};
 use prova_ui_texts::Key as _;
+use prova_ui_texts::Lang;
 use serde_json::Value;
 
 use crate::host::BrowserHost;
@@ -60,7 +61,7 @@ impl BrowserHost {
                 continue;
             }
             // An answer that is a Rust program is not checked again, because a browser cannot compile it.
-            if let Some(exercise) = load_embedded_exercise(id).and_then(|loaded| loaded.value)
+            if let Some(exercise) = localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value)
                 && exercise.program.is_none()
             {
                 let check = AnswerRecheck::start(&exercise, &self.store, &record.solved_by);

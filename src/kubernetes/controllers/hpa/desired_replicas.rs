@@ -183,20 +183,11 @@ pub fn report_ambiguous_selector(
     decision.desired = decision.scaler.status.desired_replicas;
 }
 
-/// Computes the replica count from metrics. If no metrics are available, `status.desiredReplicas` is left
-/// unchanged.
+/// Computes the replica count from metrics, and returns the report of the calculation. If no metrics are available,
+/// `status.desiredReplicas` is left unchanged.
 ///
 /// Source: as above, `setCurrentReplicasAndMetricsInStatus`.
-pub fn decide_from_metrics(
-    decision: &mut ScaleDecision,
-    history: &mut ScalingHistory,
-    target: &TargetState<'_>,
-) {
-    decide_and_report(decision, history, target);
-}
-
-/// Like [`decide_from_metrics`], and returns the report of the calculation.
-pub(super) fn decide_and_report(
+pub(super) fn decide_from_metrics(
     decision: &mut ScaleDecision,
     history: &mut ScalingHistory,
     target: &TargetState<'_>,

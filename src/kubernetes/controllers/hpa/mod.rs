@@ -202,7 +202,7 @@ impl Controller for HorizontalPodAutoscalerController {
         let usage = usage.as_deref().map_err(|error| *error);
         let target = TargetState { scene: cx, existing: scale.existing, usage };
         let history = &mut self.states.entry(key.clone()).or_default().history;
-        let report = desired_replicas::decide_and_report(&mut decision, history, &target);
+        let report = desired_replicas::decide_from_metrics(&mut decision, history, &target);
         apply_decision(view, key, scaler, decision).because(Some(report))
     }
 

@@ -56,11 +56,6 @@ const NON_PROSE: [(&str, &str, &str); 11] = [
     ("{{", "}}", " "),
 ];
 
-/// Reports the hard-coded quantities in Turkish text, with their lines.
-pub fn find_hardcoded_turkish_numbers(text: &str) -> Vec<(usize, String)> {
-    find_hardcoded_numbers(Lang::Tr, text)
-}
-
 /// Finds the quantities in Turkish prose, with their lines.
 fn find_turkish_quantities(prose: &str) -> Vec<(usize, String)> {
     let words = tokenize(prose);
@@ -76,7 +71,7 @@ fn find_turkish_quantities(prose: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// Like [`find_hardcoded_turkish_numbers`], for the given language.
+/// Reports the hard-coded quantities in a text, with their lines.
 pub(crate) fn find_hardcoded_numbers(lang: Lang, text: &str) -> Vec<(usize, String)> {
     let quantities = match lang {
         Lang::Tr => find_turkish_quantities(&strip_non_prose(text)),
@@ -212,7 +207,7 @@ mod tests {
             "{{#iddia s: never(x)}}4.480 istek{{/iddia}}",
             "{{#elle iddia}}üç pod{{/elle}}",
         ] {
-            let found = find_hardcoded_turkish_numbers(&format!("<!--\n3 pod\n-->\n{text}"));
+            let found = find_hardcoded_numbers(Lang::Tr, &format!("<!--\n3 pod\n-->\n{text}"));
             assert_eq!(found.iter().map(|problem| problem.0).collect::<Vec<_>>(), [4], "{text}");
         }
     }
@@ -228,7 +223,7 @@ mod tests {
             "`sleep 5 s`\n```\n3 pod\n```",
             "# Makinenin Altı\n\nKonteynerleri",
         ] {
-            assert_eq!(find_hardcoded_turkish_numbers(text), [], "{text}");
+            assert_eq!(find_hardcoded_numbers(Lang::Tr, text), [], "{text}");
         }
     }
 }

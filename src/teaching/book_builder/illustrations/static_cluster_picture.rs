@@ -78,8 +78,8 @@ const STATUS_COLUMNS: (usize, usize) = (2, 1);
 /// Renders the picture as HTML.
 ///
 /// Errors: the run cannot start, the time is never reached, or an expected string is missing.
-pub fn draw(plan: Plan, drawing: &DrawingSpec) -> Result<String, String> {
-    record_drawing(plan, drawing, false).map(|picture| render_figure(Lang::Tr, drawing, &picture))
+pub fn draw(lang: Lang, plan: Plan, drawing: &DrawingSpec) -> Result<String, String> {
+    record_drawing(plan, drawing, false).map(|picture| render_figure(lang, drawing, &picture))
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -210,12 +210,8 @@ fn render_figures(
     for animation in &file.stages {
         if let Some(recording) = recorded.animations.get(&animation.id) {
             let recording = translate_lane_labels(recording, table);
-            let html = interactive_widgets::render_localized_animation(
-                Lang::En,
-                animation,
-                &recording,
-                numbers,
-            );
+            let html =
+                interactive_widgets::render_animation(Lang::En, animation, &recording, numbers);
             stages.insert(animation.id.clone(), html);
         }
     }
@@ -223,7 +219,7 @@ fn render_figures(
         if let Some(rows) = recorded.sliders.get(&slider.id) {
             dials.insert(
                 slider.id.clone(),
-                interactive_widgets::render_localized_slider(Lang::En, slider, rows),
+                interactive_widgets::render_slider(Lang::En, slider, rows),
             );
         }
     }

@@ -160,7 +160,7 @@ fn quantity_length(phrase: &str) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::languages::turkish_numbers::update_localized_phrase;
+    use crate::languages::turkish_numbers::update_phrase;
     use crate::ui_texts::Lang;
 
     #[test]
@@ -174,13 +174,10 @@ mod tests {
             ("3rd minute", 180_000),
             ("4,480", 4_480_000),
         ] {
-            assert_eq!(update_localized_phrase(Lang::En, text, value, true).as_deref(), Ok(text));
-            assert!(update_localized_phrase(Lang::En, text, value + 1, true).is_err(), "{text}");
+            assert_eq!(update_phrase(Lang::En, text, value, true).as_deref(), Ok(text));
+            assert!(update_phrase(Lang::En, text, value + 1, true).is_err(), "{text}");
         }
-        assert_eq!(
-            update_localized_phrase(Lang::En, "48.3 s", 48_250, false).as_deref(),
-            Ok("48.3 s")
-        );
+        assert_eq!(update_phrase(Lang::En, "48.3 s", 48_250, false).as_deref(), Ok("48.3 s"));
     }
 
     #[test]

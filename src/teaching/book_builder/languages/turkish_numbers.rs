@@ -159,12 +159,7 @@ pub fn format_rounded(value: u64) -> String {
 ///
 /// Errors: the phrase does not start with a number, or it states another value. An exact value must match
 /// exactly. A measured value is first rounded to the precision of the phrase's digits or number words.
-pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
-    update_localized_phrase(Lang::Tr, phrase, value, is_exact)
-}
-
-/// Like [`update_phrase`], for the given language.
-pub(crate) fn update_localized_phrase(
+pub(crate) fn update_phrase(
     lang: Lang,
     phrase: &str,
     value: u64,
@@ -213,10 +208,10 @@ mod tests {
             ("0", 0, 1_000),
             ("60\\. saniyede", 60_000, 62_000),
         ] {
-            assert_eq!(update_phrase(phrase, value, false).as_deref(), Ok(phrase));
-            assert!(update_phrase(phrase, wrong, false).is_err(), "{phrase}");
+            assert_eq!(update_phrase(Lang::Tr, phrase, value, false).as_deref(), Ok(phrase));
+            assert!(update_phrase(Lang::Tr, phrase, wrong, false).is_err(), "{phrase}");
         }
-        assert!(update_phrase("çok", 1, false).is_err());
+        assert!(update_phrase(Lang::Tr, "çok", 1, false).is_err());
     }
 
     #[test]
@@ -231,13 +226,16 @@ mod tests {
             ("60. saniyede", 60_000),
             ("2 GB'tır", 2_000 << 30),
         ] {
-            assert_eq!(update_phrase(phrase, value, true).as_deref(), Ok(phrase));
-            assert!(update_phrase(phrase, value + 1, true).is_err(), "{phrase}");
+            assert_eq!(update_phrase(Lang::Tr, phrase, value, true).as_deref(), Ok(phrase));
+            assert!(update_phrase(Lang::Tr, phrase, value + 1, true).is_err(), "{phrase}");
         }
-        assert_eq!(update_phrase("altı dakika", 358_000, false).as_deref(), Ok("altı dakika"));
-        assert!(update_phrase("altı dakika", 320_000, false).is_err());
-        assert!(update_phrase("üç pod", 4_000, false).is_err());
-        assert!(update_phrase("bir iki saniye", 3_000, false).is_err());
+        assert_eq!(
+            update_phrase(Lang::Tr, "altı dakika", 358_000, false).as_deref(),
+            Ok("altı dakika")
+        );
+        assert!(update_phrase(Lang::Tr, "altı dakika", 320_000, false).is_err());
+        assert!(update_phrase(Lang::Tr, "üç pod", 4_000, false).is_err());
+        assert!(update_phrase(Lang::Tr, "bir iki saniye", 3_000, false).is_err());
     }
 
     #[test]

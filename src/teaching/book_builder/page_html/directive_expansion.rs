@@ -13,7 +13,7 @@ pub use crate::ui_texts::escaping::escape_xml as escape;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
-use super::quiz_html::render_localized_question;
+use super::quiz_html::render_question;
 use super::worksheet::render_worksheets;
 use super::{course_routes, interactive_widgets, listing_html};
 use crate::illustrations::figure_html;
@@ -167,7 +167,7 @@ fn render_directive_html(directive: &Directive<'_>, file: &str, book: &BookSourc
             .questions
             .iter()
             .find(|quiz| quiz.id == first)
-            .map(|quiz| render_localized_question(book.lang, quiz))
+            .map(|quiz| render_question(book.lang, quiz))
             .unwrap_or_default(),
         "alistirma" => render_exercise(first, book),
         "tuslar" => render_key_bindings(book.lang),

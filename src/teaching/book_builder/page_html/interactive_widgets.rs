@@ -43,27 +43,14 @@ pub(crate) fn render_figure_opening(
 }
 
 /// Replaces each `{name}` in `text` with that number.
-pub fn fill_number_placeholders(text: &str, numbers: &BTreeMap<String, u64>) -> String {
-    fill_localized_numbers(Lang::Tr, text, numbers)
-}
-
-fn fill_localized_numbers(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> String {
+fn fill_number_placeholders(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> String {
     numbers.iter().fold(text.to_owned(), |text, (name, value)| {
         text.replace(&format!("{{{name}}}"), &localize_number(lang, format_rounded(*value)))
     })
 }
 
 /// Renders an animation with its lanes, controls and captions.
-pub fn render_animation(
-    spec: &AnimationSpec,
-    recording: &RecordedAnimation,
-    numbers: &BTreeMap<String, u64>,
-) -> String {
-    render_localized_animation(Lang::Tr, spec, recording, numbers)
-}
-
-/// Like [`render_animation`], for the given language.
-pub(crate) fn render_localized_animation(
+pub(crate) fn render_animation(
     lang: Lang,
     spec: &AnimationSpec,
     recording: &RecordedAnimation,
@@ -99,7 +86,7 @@ pub(crate) fn render_localized_animation(
         .iter()
         .zip(&recording.says)
         .filter_map(|(caption, since)| {
-            Some(((*since)?, fill_localized_numbers(lang, &caption.say, numbers)))
+            Some(((*since)?, fill_number_placeholders(lang, &caption.say, numbers)))
         })
         .collect();
     captions.stable_sort_by_key(|(since, _)| *since);
@@ -109,7 +96,7 @@ pub(crate) fn render_localized_animation(
     }
     out.push_str("</ol>\n");
     if !spec.outcome.is_empty() {
-        let outcome = escape(&fill_localized_numbers(lang, &spec.outcome, numbers));
+        let outcome = escape(&fill_number_placeholders(lang, &spec.outcome, numbers));
         let _ = writeln!(
             out,
             "<p class=\"sonuc\"><b>{}</b> <span>{outcome}</span></p>",
@@ -241,11 +228,6 @@ pub fn render_inline_markdown(text: &str) -> String {
     out
 }
 
-/// Renders a table of setting values and their results. A script adds the slider.
-pub fn render_slider(slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
-    render_localized_slider(Lang::Tr, slider, rows)
-}
-
 /// The HTML attributes that let the workbench replay the measured period. `None` if the table shows the worst
 /// result of several seeds, because a single run would not match it.
 fn slider_scene(slider: &SliderSpec) -> Option<String> {
@@ -258,12 +240,8 @@ fn slider_scene(slider: &SliderSpec) -> Option<String> {
     Some(format!(" data-run=\"{run}\" data-a=\"{from}\" data-adim=\"{length}\" data-son=\"1\""))
 }
 
-/// Like [`render_slider`], for the given language.
-pub(crate) fn render_localized_slider(
-    lang: Lang,
-    slider: &SliderSpec,
-    rows: &[Vec<Option<u64>>],
-) -> String {
+/// Renders a table of setting values and their results. A script adds the slider.
+pub(crate) fn render_slider(lang: Lang, slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
     let mut out = format!(
         "{}<table><thead><tr><th scope=\"col\"><code>{}</code></th>",
         render_figure_opening(
@@ -314,6 +292,6 @@ mod tests {
     #[test]
     fn number_placeholders_are_filled() {
         let numbers = [("fark".to_owned(), 48_700)].into_iter().collect();
-        assert_eq!(fill_number_placeholders("{fark} saniye", &numbers), "49 saniye");
+        assert_eq!(fill_number_placeholders(Lang::Tr, "{fark} saniye", &numbers), "49 saniye");
     }
 }

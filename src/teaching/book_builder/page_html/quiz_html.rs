@@ -12,12 +12,7 @@ use crate::languages::turkish_numbers::{format_number, localize_number};
 use crate::scenario_runs::scenario_measurements::SCALE;
 
 /// Renders a question with its answers. The HTML works without scripts.
-pub fn render_question(quiz: &Quiz) -> String {
-    render_localized_question(Lang::Tr, quiz)
-}
-
-/// Like [`render_question`], for the given language.
-pub(super) fn render_localized_question(lang: Lang, quiz: &Quiz) -> String {
+pub(super) fn render_question(lang: Lang, quiz: &Quiz) -> String {
     let body = match &quiz.kind {
         QuizKind::Choice(_) => render_choices(lang, quiz, &quiz.choices()),
         QuizKind::Order(right) => {
@@ -113,7 +108,7 @@ mod tests {
             kind: QuizKind::Choice(MultipleChoice { options }),
             why: "Üç büyüktür.".to_owned(),
         };
-        let html = render_question(&quiz);
+        let html = render_question(Lang::Tr, &quiz);
         assert_eq!(html.matches("type=\"radio\"").count(), 2, "{html}");
         assert!(html.contains("<code>evet</code>"), "{html}");
         assert!(

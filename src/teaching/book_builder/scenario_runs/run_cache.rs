@@ -13,7 +13,7 @@ use crate::BookError;
 use crate::illustrations::static_cluster_picture::{
     DrawingSpec, RecordedDrawing, record_drawing, render_figure,
 };
-use crate::languages::turkish_numbers::update_localized_phrase;
+use crate::languages::turkish_numbers::update_phrase;
 use crate::loading::chapter_ron_schema::{AnimationSpec, ChapterSpec, MeasuredNumber, SliderSpec};
 use crate::loading::listings::Listings;
 use crate::loading::source_loader::{BookSources, ProjectDirectory, scenario_file};
@@ -60,14 +60,9 @@ impl ChapterResults {
     /// Compares the number in `text` with the value called `name`. Returns `None` if there is no value with
     /// that name.
     pub fn phrase(&self, name: &str, text: &str) -> Option<Result<String, String>> {
-        let input = self
-            .inputs
-            .get(name)
-            .map(|value| update_localized_phrase(self.lang, text, *value, true));
+        let input = self.inputs.get(name).map(|value| update_phrase(self.lang, text, *value, true));
         input.or_else(|| {
-            self.numbers
-                .get(name)
-                .map(|value| update_localized_phrase(self.lang, text, *value, false))
+            self.numbers.get(name).map(|value| update_phrase(self.lang, text, *value, false))
         })
     }
 }
@@ -227,7 +222,7 @@ impl BookSources {
                     let rows: Vec<_> = values.chunks(seeds.len()).map(max_per_column).collect();
                     results.dials.insert(
                         slider.id.clone(),
-                        interactive_widgets::render_slider(slider, &rows),
+                        interactive_widgets::render_slider(Lang::Tr, slider, &rows),
                     );
                     results.recorded.sliders.insert(slider.id.clone(), rows);
                 }
@@ -288,8 +283,12 @@ impl BookSources {
                         let target = || (stage.id.clone(), *sample);
                         results.moments.entry(moment).or_insert_with(target);
                     }
-                    let html =
-                        interactive_widgets::render_animation(stage, &recording, &results.numbers);
+                    let html = interactive_widgets::render_animation(
+                        Lang::Tr,
+                        stage,
+                        &recording,
+                        &results.numbers,
+                    );
                     results.stages.insert(stage.id.clone(), html);
                     results.recorded.animations.insert(stage.id.clone(), recording);
                 }

@@ -42,7 +42,7 @@ pub fn verify_exercises(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
     let mut errors = Vec::new();
     let mut ids_by_checks: OrderedMap<String, &str> = OrderedMap::new();
     for id in ids {
-        let Some(loaded) = exercise_schema::load_embedded_exercise(id) else {
+        let Some(loaded) = exercise_schema::localized_exercise(id, Lang::Tr) else {
             errors.push(format!("{id}: {}", CourseMessage::NoExercise.fill(lang, &[("id", *id)])));
             continue;
         };
@@ -370,7 +370,7 @@ mod tests {
     use super::*;
 
     fn load_exercise(id: &str) -> Exercise {
-        exercise_schema::load_embedded_exercise(id)
+        exercise_schema::localized_exercise(id, Lang::Tr)
             .and_then(|loaded| loaded.value)
             .expect("a built-in exercise")
     }

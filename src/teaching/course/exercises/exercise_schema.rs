@@ -468,12 +468,7 @@ pub fn parse(name: &str, text: &str) -> LoadOutcome<Exercise> {
     ron_loader::from_str(name, text, "exercise")
 }
 
-/// Loads an embedded exercise. Returns `None` for an unknown ID.
-pub fn load_embedded_exercise(id: &str) -> Option<LoadOutcome<Exercise>> {
-    localized_exercise(id, Lang::Tr)
-}
-
-/// Loads an embedded exercise with its texts in `lang`.
+/// Loads an embedded exercise with its texts in `lang`. Returns `None` for an unknown ID.
 pub fn localized_exercise(id: &str, lang: Lang) -> Option<LoadOutcome<Exercise>> {
     let path = embedded_assets::exercise_file_path(id, "exercise.ron");
     let mut loaded = parse(&path, embedded_assets::text(&path)?);

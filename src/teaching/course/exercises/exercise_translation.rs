@@ -188,7 +188,7 @@ impl Exercise {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercises::exercise_schema::{load_embedded_exercise, localized_exercise};
+    use crate::course::exercises::exercise_schema::localized_exercise;
 
     #[test]
     fn translated_exercise_accepts_answers_in_both_languages() {
@@ -215,7 +215,7 @@ mod tests {
         assert_eq!(turkish.translate_answers(&in_english), in_turkish);
         assert_eq!(english.translate_answers(&in_turkish), in_english);
         assert_eq!(
-            load_embedded_exercise("03-a-sirala").and_then(|loaded| loaded.value),
+            localized_exercise("03-a-sirala", Lang::Tr).and_then(|loaded| loaded.value),
             Some(turkish)
         );
     }

@@ -212,10 +212,12 @@ pub(super) fn check_tolerances(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercises::exercise_schema::{Tolerance, load_embedded_exercise};
+    use crate::course::exercises::exercise_schema::{Tolerance, localized_exercise};
 
     fn load_exercise(id: &str) -> Exercise {
-        load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("a built-in exercise")
+        localized_exercise(id, Lang::Tr)
+            .and_then(|loaded| loaded.value)
+            .expect("a built-in exercise")
     }
 
     #[test]

@@ -130,13 +130,13 @@ pub fn grade_with_seed(
 mod tests {
     use super::*;
     use crate::course::grader::grading::load_embedded;
-    use crate::course::load_embedded_exercise;
+    use crate::course::localized_exercise;
     use crate::narration::failure_cause;
     use crate::runner::{RunOptions, Timeline};
 
     fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
         let exercise =
-            load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+            localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file is read");
         grade_attempt(&exercise, work, Lang::Tr).expect("a verdict")
     }

@@ -180,11 +180,6 @@ fn front_matter_range(text: &str) -> Option<(usize, usize)> {
     Some((from, to))
 }
 
-/// Loads an embedded chapter.
-pub fn chapter(id: &str) -> Option<LoadOutcome<Chapter>> {
-    localized_chapter(id, Lang::Tr)
-}
-
 /// Loads an embedded chapter in `lang`, falling back to Turkish.
 #[doc(hidden)]
 pub fn localized_chapter(id: &str, lang: Lang) -> Option<LoadOutcome<Chapter>> {

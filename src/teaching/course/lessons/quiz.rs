@@ -187,12 +187,7 @@ pub fn parse(name: &str, text: &str) -> LoadOutcome<Vec<Quiz>> {
     ron_loader::from_str(name, text, "quiz")
 }
 
-/// Loads the quiz questions of a chapter, using the number at the start of the chapter ID.
-pub fn chapter_quiz(id: &str) -> Option<LoadOutcome<Vec<Quiz>>> {
-    localized_quiz(id, Lang::Tr)
-}
-
-/// Loads the questions of a chapter in `lang`.
+/// Loads the questions of a chapter in `lang`, using the number at the start of the chapter's ID.
 pub fn localized_quiz(id: &str, lang: Lang) -> Option<LoadOutcome<Vec<Quiz>>> {
     let number = id.split('-').next().unwrap_or(id);
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/quizzes/{folder}{number}.ron"));

@@ -8,7 +8,7 @@ use clap::ArgMatches;
 
 use crate::course::chapter::localized_chapter;
 use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
-use crate::course::quiz::{Quiz, QuizKind, chapter_quiz, localized_quiz};
+use crate::course::quiz::{Quiz, QuizKind, localized_quiz};
 use crate::course::{quiz_gift, ron_loader};
 use crate::ui_texts::cli::HelpText;
 use crate::ui_texts::course::CourseMessage;
@@ -79,7 +79,7 @@ fn chapter_title(id: &str, lang: Lang) -> String {
 }
 
 fn chapters_with_quiz() -> Vec<String> {
-    chapter_ids().into_iter().filter(|id| chapter_quiz(id).is_some()).collect()
+    chapter_ids().into_iter().filter(|id| localized_quiz(id, Lang::Tr).is_some()).collect()
 }
 
 /// Prints each chapter that has a quiz, with its number of questions.
@@ -88,7 +88,7 @@ fn list_quizzes(screen: &mut CliScreen) {
     let head = screen.styled(CourseMessage::QuizList.text(lang), CliTextStyle::Bold);
     screen.write_line(&head);
     for id in chapters_with_quiz() {
-        let count = chapter_quiz(&id)
+        let count = localized_quiz(&id, Lang::Tr)
             .and_then(|loaded| loaded.value)
             .map_or(0, |questions| questions.len());
         let count = CourseMessage::QuizCount.fill(lang, &[("count", count.to_string())]);

@@ -5,7 +5,7 @@
 
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
-use crate::course::exercise_schema::{Exercise, load_embedded_exercise};
+use crate::course::exercise_schema::{Exercise, localized_exercise};
 use crate::course::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
 use crate::course::progress_recovery::recover_progress;
 use crate::course::{grade_extra_seeds, grade_submission, load_submission};
@@ -99,7 +99,8 @@ pub(crate) fn repair_progress(screen: &mut CliScreen) -> Result<CliExit, CliExit
         }
     }
     for id in embedded_assets::exercise_ids() {
-        let Some(exercise) = load_embedded_exercise(id).and_then(|loaded| loaded.value) else {
+        let Some(exercise) = localized_exercise(id, Lang::Tr).and_then(|loaded| loaded.value)
+        else {
             continue;
         };
         if let Err(error) = repaired.recover_from_workspace(&exercise, lang) {

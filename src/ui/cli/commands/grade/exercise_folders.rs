@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use crate::course::Exercise;
 use crate::course::embedded_assets::{self, WORKSPACE_DIR};
 use crate::course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, fingerprint, is_current_task};
-use crate::course::exercise_schema::{load_embedded_exercise, localized_exercise};
+use crate::course::exercise_schema::localized_exercise;
 use crate::course::review::{SOLVED_FILE, count_writes};
 use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -33,7 +33,7 @@ struct KnownExercise {
 pub(super) fn find_exercise_folders(submissions: &Submissions) -> ExerciseFolders<'_> {
     let (ids, known) = (embedded_assets::exercise_ids(), OnceCell::new());
     let load = |id: &&'static str| {
-        let exercise = load_embedded_exercise(id)?.value?;
+        let exercise = localized_exercise(id, Lang::Tr)?.value?;
         Some(KnownExercise { id, fingerprint: fingerprint(&exercise), exercise })
     };
     let (mut folders, mut renamed) = (ExerciseFolders::new(), OrderedSet::new());

@@ -9,7 +9,7 @@ use crate::course::optional_sections::{optional_arguments, optional_exercises};
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::short_course::SHORT_COURSE;
 use crate::course::{
-    ExerciseState, chapter, embedded_assets, lesson_steps, load_embedded_exercise, quiz,
+    ExerciseState, embedded_assets, lesson_steps, localized_chapter, localized_exercise, quiz,
 };
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::ui_state::UiState;
@@ -224,10 +224,11 @@ fn draft_chapters_note(ui: &UiState) -> Vec<Text> {
 /// The chapters in order. Cached, because loading them takes longer than a frame.
 pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
     fn load_outline(id: &str) -> Option<ChapterOutline> {
-        let head = chapter(id)?.value?.head;
+        let head = localized_chapter(id, Lang::Tr)?.value?.head;
         let translated = localized_front_matter(id, Lang::En);
         let english_title = translated.as_ref().unwrap_or(&head).name(Lang::En).to_owned();
-        let questions = quiz::chapter_quiz(id).and_then(|loaded| loaded.value).unwrap_or_default();
+        let questions =
+            quiz::localized_quiz(id, Lang::Tr).and_then(|loaded| loaded.value).unwrap_or_default();
         let questions = questions.into_iter().map(|question| question.id).collect();
         let incidents = head.exercises.iter().filter(|id| is_incident(id)).cloned().collect();
         let (_, text, _) = chapter_source(id, Lang::Tr)?;
@@ -259,7 +260,7 @@ pub(super) fn find_outline(id: &str) -> Option<&'static ChapterOutline> {
 fn is_incident(id: &str) -> bool {
     let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, "exercise.ron"));
     text.is_some_and(|text| text.contains("incident"))
-        && load_embedded_exercise(id)
+        && localized_exercise(id, Lang::Tr)
             .and_then(|loaded| loaded.value)
             .is_some_and(|exercise| exercise.incident.is_some())
 }
