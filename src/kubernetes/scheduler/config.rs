@@ -6,7 +6,7 @@ use crate::kernel::Span;
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue, read};
 
-use super::framework::{Profile, ScorePluginWeights};
+use super::framework::{PluginId, Profile, ScorePluginWeights};
 use super::plugins::inter_pod_affinity::InterPodAffinity;
 use super::plugins::node_resources_fit::{NodeResourcesFit, ScoringStrategy};
 use super::profiles::Profiles;
@@ -309,11 +309,35 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "profiles",
         "kubernetes/kubernetes:pkg/scheduler/apis/config/types.go (there a list in a file)"
     ),
-    setting!(Config, weights.taint_toleration, "TaintToleration.weight", WEIGHTS_SOURCE, "0"),
-    setting!(Config, weights.node_affinity, "NodeAffinity.weight", WEIGHTS_SOURCE, "0"),
-    setting!(Config, weights.node_resources_fit, "NodeResourcesFit.weight", WEIGHTS_SOURCE, "0"),
-    setting!(Config, weights.pod_topology_spread, "PodTopologySpread.weight", WEIGHTS_SOURCE, "0"),
-    setting!(Config, weights.inter_pod_affinity, "InterPodAffinity.weight", WEIGHTS_SOURCE, "0"),
+    setting!(
+        Config,
+        weights[PluginId::TaintToleration],
+        "TaintToleration.weight",
+        WEIGHTS_SOURCE,
+        "0"
+    ),
+    setting!(Config, weights[PluginId::NodeAffinity], "NodeAffinity.weight", WEIGHTS_SOURCE, "0"),
+    setting!(
+        Config,
+        weights[PluginId::NodeResourcesFit],
+        "NodeResourcesFit.weight",
+        WEIGHTS_SOURCE,
+        "0"
+    ),
+    setting!(
+        Config,
+        weights[PluginId::PodTopologySpread],
+        "PodTopologySpread.weight",
+        WEIGHTS_SOURCE,
+        "0"
+    ),
+    setting!(
+        Config,
+        weights[PluginId::InterPodAffinity],
+        "InterPodAffinity.weight",
+        WEIGHTS_SOURCE,
+        "0"
+    ),
     setting!(
         Config,
         hard_pod_affinity_weight,
@@ -323,14 +347,20 @@ pub const SETTINGS: &[Setting<Config>] = &[
     ),
     setting!(
         Config,
-        weights.node_resources_balanced_allocation,
+        weights[PluginId::NodeResourcesBalancedAllocation],
         "NodeResourcesBalancedAllocation.weight",
         WEIGHTS_SOURCE,
         "0"
     ),
-    setting!(Config, weights.image_locality, "ImageLocality.weight", WEIGHTS_SOURCE, "0"),
-    setting!(Config, weights.volume_binding, "VolumeBinding.weight", WEIGHTS_SOURCE, "0"),
-    setting!(Config, weights.dynamic_resources, "DynamicResources.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights[PluginId::ImageLocality], "ImageLocality.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights[PluginId::VolumeBinding], "VolumeBinding.weight", WEIGHTS_SOURCE, "0"),
+    setting!(
+        Config,
+        weights[PluginId::DynamicResources],
+        "DynamicResources.weight",
+        WEIGHTS_SOURCE,
+        "0"
+    ),
     setting!(
         Config,
         node_declared_features,

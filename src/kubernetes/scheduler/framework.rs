@@ -5,6 +5,8 @@
 //!
 //! To add a plugin, add a file in `plugins/` and a line to the list in `plugins/mod.rs`.
 
+use std::ops::{Index, IndexMut};
+
 use super::cluster_events::ClusterEvent;
 use super::cluster_snapshot::Snapshot;
 use super::fit_error::{FilterReason, FilterRejection};
@@ -129,9 +131,6 @@ pub fn normalize_scores(scores: &mut [i64], reverse: bool) {
 }
 
 /// The configured plugins of a scheduling profile.
-///
-/// Invariant: a new plugin gets no field here or in [`ScorePluginWeights`]. Both structs were public in 0.1.0, so a new
-/// field would break the code that constructs them.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
     pub node_unschedulable: NodeUnschedulable,
@@ -156,62 +155,25 @@ pub struct Profile {
 
 /// The score weight of each plugin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ScorePluginWeights {
-    /// TaintToleration. Default: 3.
-    pub taint_toleration: i64,
-    /// NodeAffinity. Default: 2.
-    pub node_affinity: i64,
-    /// NodeResourcesFit. Default: 1.
-    pub node_resources_fit: i64,
-    /// VolumeBinding. Default: 1.
-    pub volume_binding: i64,
-    /// DynamicResources. Default: 2.
-    pub dynamic_resources: i64,
-    /// PodTopologySpread. Default: 2.
-    pub pod_topology_spread: i64,
-    /// InterPodAffinity. Default: 2.
-    pub inter_pod_affinity: i64,
-    /// NodeResourcesBalancedAllocation. Default: 1.
-    pub node_resources_balanced_allocation: i64,
-    /// ImageLocality. Default: 1.
-    pub image_locality: i64,
-}
+pub struct ScorePluginWeights([i64; PLUGINS.len()]);
 
 impl Default for ScorePluginWeights {
     fn default() -> Self {
-        ScorePluginWeights {
-            taint_toleration: PluginId::TaintToleration.entry().weight,
-            node_affinity: PluginId::NodeAffinity.entry().weight,
-            node_resources_fit: PluginId::NodeResourcesFit.entry().weight,
-            volume_binding: PluginId::VolumeBinding.entry().weight,
-            dynamic_resources: PluginId::DynamicResources.entry().weight,
-            pod_topology_spread: PluginId::PodTopologySpread.entry().weight,
-            inter_pod_affinity: PluginId::InterPodAffinity.entry().weight,
-            node_resources_balanced_allocation: PluginId::NodeResourcesBalancedAllocation
-                .entry()
-                .weight,
-            image_locality: PluginId::ImageLocality.entry().weight,
-        }
+        ScorePluginWeights(std::array::from_fn(|index| PLUGINS[index].weight))
     }
 }
 
-impl ScorePluginWeights {
-    /// The weight of a plugin. One that has no field here has the weight of its entry in [`PLUGINS`].
-    #[expect(clippy::wildcard_enum_match_arm, reason = "a new plugin gets no field")]
-    #[inline]
-    const fn of(&self, plugin: PluginId) -> i64 {
-        match plugin {
-            PluginId::TaintToleration => self.taint_toleration,
-            PluginId::NodeAffinity => self.node_affinity,
-            PluginId::NodeResourcesFit => self.node_resources_fit,
-            PluginId::VolumeBinding => self.volume_binding,
-            PluginId::DynamicResources => self.dynamic_resources,
-            PluginId::PodTopologySpread => self.pod_topology_spread,
-            PluginId::InterPodAffinity => self.inter_pod_affinity,
-            PluginId::NodeResourcesBalancedAllocation => self.node_resources_balanced_allocation,
-            PluginId::ImageLocality => self.image_locality,
-            _ => plugin.entry().weight,
-        }
+impl Index<PluginId> for ScorePluginWeights {
+    type Output = i64;
+
+    fn index(&self, plugin: PluginId) -> &i64 {
+        &self.0[plugin as usize]
+    }
+}
+
+impl IndexMut<PluginId> for ScorePluginWeights {
+    fn index_mut(&mut self, plugin: PluginId) -> &mut i64 {
+        &mut self.0[plugin as usize]
     }
 }
 
@@ -303,7 +265,7 @@ impl Scoring<'_> {
     /// Runs PreScore, Score and NormalizeScore of one plugin, and adds its weighted scores to the totals.
     #[inline]
     pub(super) fn run<P: ScorePlugin>(&mut self, profile: &Profile, id: PluginId, plugin: &P) {
-        let weight = profile.weights.of(id);
+        let weight = profile.weights[id];
         if weight == 0 || !profile.is_enabled(id) {
             return;
         }

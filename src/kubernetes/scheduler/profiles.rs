@@ -145,7 +145,7 @@ mod tests {
         let read = Profiles::read(text).expect("two profiles");
         assert_eq!((read.0.len(), Profiles::read(&read.write())), (2, Some(read.clone())));
         let tight = read.0[0].build_profile().expect("a profile");
-        assert_eq!(tight.weights.image_locality, 5);
+        assert_eq!(tight.weights[PluginId::ImageLocality], 5);
         assert!(
             !tight.is_enabled(PluginId::PodTopologySpread)
                 && tight.is_enabled(PluginId::NodeAffinity)

@@ -59,27 +59,27 @@ plain_values! {
 /// memory with timers. `"1s" | "0s"` also allows one smaller value that means disabled.
 #[macro_export]
 macro_rules! setting {
-    ($config:ty, $($field:ident).+, $name:literal, $source:expr $(,)?) => {
-        $crate::setting!(@ $config, $($field).+, $name, $source, $crate::setting_definition::read)
+    ($config:ty, $($field:ident).+ $([$index:expr])?, $name:literal, $source:expr $(,)?) => {
+        $crate::setting!(@ $config, $($field).+ $([$index])?, $name, $source, $crate::setting_definition::read)
     };
     (
-        $config:ty, $($field:ident).+, $name:literal, $source:expr,
+        $config:ty, $($field:ident).+ $([$index:expr])?, $name:literal, $source:expr,
         $min:literal $(| $off:literal)? $(,)?
     ) => {
-        $crate::setting!(@ $config, $($field).+, $name, $source, |text: &str| {
+        $crate::setting!(@ $config, $($field).+ $([$index])?, $name, $source, |text: &str| {
             $crate::setting_definition::parse_with_minimum(text, concat!("at least ", $min), &[$($off)?])
         })
     };
-    (@ $config:ty, $($field:ident).+, $name:literal, $source:expr, $read:expr) => {
+    (@ $config:ty, $($field:ident).+ $([$index:expr])?, $name:literal, $source:expr, $read:expr) => {
         $crate::setting_definition::Setting::<$config> {
             name: $name,
             source: $source,
             set: |config, text| {
                 let read = $read;
-                config.$($field).+ = read(text)?;
+                config.$($field).+ $([$index])? = read(text)?;
                 Ok(())
             },
-            get: |config| $crate::setting_definition::SettingValue::write(&config.$($field).+),
+            get: |config| $crate::setting_definition::SettingValue::write(&config.$($field).+ $([$index])?),
         }
     };
 }

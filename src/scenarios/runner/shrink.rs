@@ -20,8 +20,8 @@ use super::variation::Variation;
 pub fn shrink(plan: &Plan, sample: &Sample) -> Result<Vec<usize>, BuildError> {
     let fails_same_way = |other: &Sample| match sample.failed_expectations().next() {
         Some(number) => other.broken.contains(&number),
-        None if sample.violations > 0 => other.violations > 0,
-        None => other.down > 0,
+        None if sample.verdict.found_a_bug() => other.verdict.found_a_bug(),
+        None => other.health_failure_count() > 0,
     };
     minimize(plan.steps.len(), |indices| {
         let omitted = (0..plan.steps.len()).filter(|number| !indices.contains(number));

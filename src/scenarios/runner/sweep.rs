@@ -12,7 +12,7 @@ use crate::scenario::plan::Plan;
 use super::parallel_map::map_seeds;
 use super::run::{Run, RunOptions};
 use super::sweep_measurements::SweepMeasure;
-use super::verdict::{Assumption, Verdict, VerdictCause, VerdictStatus};
+use super::verdict::{Verdict, VerdictCause, VerdictStatus};
 
 /// The result of one seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,14 +21,9 @@ pub struct Sample {
     pub seed: u64,
     /// The run's digest.
     pub digest: Digest,
-    /// The indices of the violated expectations.
+    /// The indices of the violated expectations. The verdict alone does not show them, because an inconclusive
+    /// expectation may have held.
     pub broken: Vec<usize>,
-    /// The number of health failures at the end of a run without expectations.
-    pub down: usize,
-    /// The number of invariant violations.
-    pub violations: usize,
-    /// Whether DNS was assumed to work while the control plane was unreachable.
-    pub assumes_dns: bool,
     /// The values of each measure, in the requested order.
     pub values: Vec<Vec<u64>>,
     /// The verdict of this seed's run.
@@ -86,9 +81,6 @@ pub fn sweep(
             seed,
             digest: report.digest,
             broken: broken.collect(),
-            down: count_health_failures(&report.verdict),
-            violations: report.violations.len(),
-            assumes_dns: report.verdict.assumptions.contains(&Assumption::DnsResolves),
             values: measures.iter().map(|measure| measure.of(&run)).collect(),
             verdict: report.verdict,
         };
@@ -100,22 +92,29 @@ pub fn sweep(
     Ok(SweepResult { samples: samples? })
 }
 
-/// Counts the failures other than expectations and invariants.
-fn count_health_failures(verdict: &Verdict) -> usize {
-    let failed = verdict.reasons.iter().filter(|reason| reason.status == VerdictStatus::Failed);
-    failed
-        .filter(|reason| {
-            !matches!(reason.cause, VerdictCause::Expectation(_) | VerdictCause::Invariant(_))
-        })
-        .count()
-}
-
 impl Sample {
     /// The indices of the expectations that definitely failed, a subset of [`Sample::broken`].
     #[doc(hidden)]
     pub fn failed_expectations(&self) -> impl Iterator<Item = usize> {
         let all = self.broken.iter().copied();
         all.filter(|number| self.verdict.expectation(*number) == VerdictStatus::Failed)
+    }
+
+    /// The number of failures other than expectations and invariants.
+    pub fn health_failure_count(&self) -> usize {
+        let failed =
+            self.verdict.reasons.iter().filter(|reason| reason.status == VerdictStatus::Failed);
+        failed
+            .filter(|reason| {
+                !matches!(reason.cause, VerdictCause::Expectation(_) | VerdictCause::Invariant(_))
+            })
+            .count()
+    }
+
+    /// The number of invariant violations.
+    pub fn violation_count(&self) -> usize {
+        let reasons = self.verdict.reasons.iter();
+        reasons.filter(|reason| matches!(reason.cause, VerdictCause::Invariant(_))).count()
     }
 
     /// Whether the verdict is [`VerdictStatus::Failed`].

@@ -18,8 +18,7 @@
 //! The line declares the module and `PluginId::NodeMaintenance`. The dashboard's scheduler view then shows the
 //! plugin.
 //!
-//! - `Profile` and `ScorePluginWeights` must not get new fields (see the invariant on `Profile`), so a new plugin
-//!   has no arguments, and no setting changes its weight.
+//! - A plugin with arguments also gets a field in `Profile`. A setting for its weight is one line in `config.rs`.
 //! - `cargo fmt` does not find modules that a macro declares. Run `rustfmt --edition 2024 FILE` on a plugin.
 //!
 //! A new plugin runs in every scenario. Only an additional profile can turn it off:

@@ -42,6 +42,8 @@ use super::page_model::Target;
 
 #[doc(hidden)]
 pub use crate::narration::autoscaling::{FormulaTerm, ScalingFormula, ValueUnit};
+#[doc(hidden)]
+pub use crate::narration::explanation::MachineFault;
 pub use administrator_model::{AdministratorView, LastKnownMachineState};
 pub use branch_comparison_model::{
     AvailabilityGap, BranchComparison, BranchOutcome, WorkloadAvailability,
@@ -165,37 +167,16 @@ pub enum ReportedStatus {
     Deleted,
 }
 
-/// An actual fault on a machine, regardless of its reported status.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MachineFault {
-    /// The machine is powered off.
-    Dead,
-    /// The machine is frozen.
-    Frozen,
-    /// The machine is partitioned from the API servers.
-    Cut,
-    /// The kubelet is frozen, but the pods keep running.
-    KubeletFrozen,
-    /// The kubelet is down, but the pods keep running.
-    KubeletDead,
-    /// containerd is down, but pods and heartbeats continue.
-    RuntimeDead,
-    /// kube-proxy is down or frozen. Its existing rules remain.
-    ProxyDead,
-}
-
-impl MachineFault {
-    /// A short label for the fault.
-    pub const fn label(self) -> PictureLabel {
-        match self {
-            MachineFault::Dead => PictureLabel::MachineOff,
-            MachineFault::Frozen => PictureLabel::Frozen,
-            MachineFault::Cut => PictureLabel::Cut,
-            MachineFault::KubeletFrozen => PictureLabel::KubeletFrozen,
-            MachineFault::KubeletDead => PictureLabel::KubeletDead,
-            MachineFault::RuntimeDead => PictureLabel::RuntimeDead,
-            MachineFault::ProxyDead => PictureLabel::ProxyDead,
-        }
+/// A short label for a fault.
+pub const fn fault_label(fault: MachineFault) -> PictureLabel {
+    match fault {
+        MachineFault::Dead => PictureLabel::MachineOff,
+        MachineFault::Frozen => PictureLabel::Frozen,
+        MachineFault::Cut => PictureLabel::Cut,
+        MachineFault::KubeletFrozen => PictureLabel::KubeletFrozen,
+        MachineFault::KubeletDead => PictureLabel::KubeletDead,
+        MachineFault::RuntimeDead => PictureLabel::RuntimeDead,
+        MachineFault::ProxyDead => PictureLabel::ProxyDead,
     }
 }
 
@@ -243,8 +224,9 @@ pub const HEARTBEAT_OVERDUE_AFTER: Span = Span::secs(11);
 impl NodeView {
     /// A short label for the machine's fault, if any.
     pub fn label(&self) -> Option<PictureLabel> {
-        self.fault
-            .map(|fault| if self.was_shut_down { PictureLabel::ShutDown } else { fault.label() })
+        self.fault.map(
+            |fault| if self.was_shut_down { PictureLabel::ShutDown } else { fault_label(fault) },
+        )
     }
 
     /// Whether the machine was shut down on purpose and took no pod with it, which is not a failure.

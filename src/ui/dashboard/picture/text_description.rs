@@ -3,6 +3,7 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
+use crate::picture::fault_label;
 use crate::ui_texts::dashboard::views::cluster_picture::{PictureAltText, PictureLabel};
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 use crate::ui_texts::dashboard::views::election::ElectionText;
@@ -235,7 +236,9 @@ fn describe_zones<'a>(cluster: &'a ClusterPicture, lang: Lang, out: &mut Vec<Pic
             *faults.entry(fault).or_default() += 1;
         }
         let faults = faults.into_iter();
-        parts.extend(faults.map(|(fault, count)| format!("{}: {count}", fault.label().text(lang))));
+        parts.extend(
+            faults.map(|(fault, count)| format!("{}: {count}", fault_label(fault).text(lang))),
+        );
         out.push((zone.target.as_ref(), format!("{} {}", zone.name, parts.join("; "))));
     }
 }

@@ -5,6 +5,7 @@ use crate::dashboard::picture::{
     ClusterPicture, MachineFault, NodeView, PendingPodView, PendingReason,
 };
 use crate::kernel::Span;
+use crate::picture::fault_label;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
@@ -70,7 +71,7 @@ pub(super) fn draw_connection(
     ) = node.fault
     {
         // Draw the fault just above the machine, which is itself healthy.
-        let label = fault.label().text(canvas.lang);
+        let label = fault_label(fault).text(canvas.lang);
         canvas.draw_barrier((rect.x, end - 1), rect.width, fault_icon(fault), label);
     }
 }

@@ -9,6 +9,7 @@ use crate::dashboard::picture::{
 };
 use crate::kernel::StableSort as _;
 use crate::narration::number_format;
+use crate::picture::fault_label;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
@@ -262,7 +263,7 @@ fn draw_node_card(
             }
         }
         Some(fault) => {
-            let label = fault.label().text(canvas.lang);
+            let label = fault_label(fault).text(canvas.lang);
             canvas.draw_barrier((x, y + height - 1), width, fault_icon(fault), label);
         }
         None if node.is_late() && height > 2 => {

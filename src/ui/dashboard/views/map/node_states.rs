@@ -150,7 +150,7 @@ fn build_unregistered_node_view(
         return None;
     }
     world.runtime_of(name).filter(|slot| !world.has_no_machine(*slot))?;
-    let fault = worst_fault(cx, name);
+    let fault = machine_fault(cx.run, name);
     if fault.is_some_and(|fault| !was_registered || fault == MachineFault::Dead) {
         return None;
     }
@@ -198,7 +198,7 @@ fn build_registered_node_view(
         Some(ConditionStatus::False) | None => ReportedStatus::NotReady,
         Some(ConditionStatus::Unknown) => ReportedStatus::Unknown,
     };
-    let fault = worst_fault(cx, name);
+    let fault = machine_fault(cx.run, name);
     let pods = if shared.is_large {
         Vec::new()
     } else {
@@ -289,20 +289,6 @@ fn pressure_condition(node: &Node) -> Option<Str> {
 /// The total CPU requests of a node's pods.
 fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
     PodStateGroup::asked(cx.seen.model.tally().on(name)).cpu
-}
-
-/// Converts the machine's fault from `explanation::MachineFault` to the dashboard's own `MachineFault`. That
-/// duplicate type is kept because its path and methods are public API.
-fn worst_fault(cx: &ViewContext<'_>, name: &str) -> Option<MachineFault> {
-    Some(match machine_fault(cx.run, name)? {
-        explanation::MachineFault::Dead => MachineFault::Dead,
-        explanation::MachineFault::Frozen => MachineFault::Frozen,
-        explanation::MachineFault::Cut => MachineFault::Cut,
-        explanation::MachineFault::KubeletFrozen => MachineFault::KubeletFrozen,
-        explanation::MachineFault::KubeletDead => MachineFault::KubeletDead,
-        explanation::MachineFault::RuntimeDead => MachineFault::RuntimeDead,
-        explanation::MachineFault::ProxyDead => MachineFault::ProxyDead,
-    })
 }
 
 /// The state shown for all pods of a crashed or frozen machine, regardless of their previous state.
