@@ -112,7 +112,7 @@ fn load_plan(dump: &str, scenario: Option<&str>) -> Plan {
 
 /// Runs a plan and asserts that every expectation holds.
 fn run_and_assert(label: &str, plan: Plan) -> Run {
-    assert!(!plan.expect.is_empty() && plan.doubts.is_empty(), "{label}: {:?}", plan.doubts);
+    assert!(!plan.expect.is_empty() && plan.caveats.is_empty(), "{label}: {:?}", plan.caveats);
     let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let report = run.finish();
     assert!(
@@ -291,7 +291,7 @@ fn unreadable_objects_make_expectations_inconclusive() {
         dump[2]["spec"]["replicas"] = "many".into();
         load_plan(&to_list_json(&dump), scenario)
     };
-    assert_eq!(plan_of(None).doubts.len(), 1);
+    assert_eq!(plan_of(None).caveats.len(), 1);
     let scenario =
         r#"(title: "t", cluster: (from: "dump.json"), expect: [never(that: cordoned("one"))])"#;
     let plan = plan_of(Some(scenario));

@@ -53,7 +53,7 @@ fn disabling_inspection_data_does_not_change_the_trace_or_verdict() {
         short.skip_inspection();
         assert_eq!(trace_and_report(&mut short), trace_and_report(&mut full), "{name}");
         let calls =
-            |run: &Run| run.seen().map_or(0, |observation| observation.tape.calls().count());
+            |run: &Run| run.seen().map_or(0, |observation| observation.message_log.calls().count());
         assert!(calls(&full) > 0 && calls(&short) == 0, "{name}");
     }
 }

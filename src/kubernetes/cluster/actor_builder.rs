@@ -246,8 +246,8 @@ fn slot_names(spec: &ClusterSpec, counts: ActorCounts, nodes: &[NodeSpec]) -> Ve
     let node = |index: u32| nodes[index as usize].name.clone();
     (0..counts.total())
         .map(|slot| match counts.role(Slot(slot)) {
-            Some(ActorRole::Kubectl) if spec.by_hand.is_some() => Str::from("person"),
-            Some(ActorRole::Kubelet(n)) if spec.by_hand.is_some() => {
+            Some(ActorRole::Kubectl) if spec.manual_deployment.is_some() => Str::from("person"),
+            Some(ActorRole::Kubelet(n)) if spec.manual_deployment.is_some() => {
                 format!("docker@{}", node(n)).into()
             }
             Some(ActorRole::Kubectl) => Str::from("kubectl"),
@@ -354,7 +354,7 @@ impl ActorBuilder<'_> {
 
     /// The manually administered hosts of a scenario without Kubernetes.
     fn build_manual_hosts(&self) -> Option<ManualDeploymentActors> {
-        let mut plan = self.spec.by_hand.clone()?;
+        let mut plan = self.spec.manual_deployment.clone()?;
         // A service that another program calls must be in the address table.
         let clients = &self.spec.traffic;
         let is_internal = |name: &Str| {

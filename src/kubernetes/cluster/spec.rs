@@ -52,7 +52,7 @@ pub struct ClusterSpec {
     pub settings: Vec<(Str, Str)>,
     /// The manually run containers of a scenario without Kubernetes. If set, `control_planes` and
     /// `etcd_members` are 0. Default: none.
-    pub by_hand: Option<ManualDeployment>,
+    pub manual_deployment: Option<ManualDeployment>,
     /// The simulated responses of admission webhooks, by name.
     pub webhooks: OrderedMap<Str, WebhookResponseSpec>,
     /// Whether admission webhooks and policies are enabled from the start. Default: no.
@@ -248,7 +248,7 @@ impl Default for ClusterSpec {
             catalog: crate::images::Catalog::default(),
             traffic: Vec::new(),
             settings: Vec::new(),
-            by_hand: None,
+            manual_deployment: None,
             webhooks: OrderedMap::new(),
             registrations: false,
             network_policies: false,

@@ -69,7 +69,7 @@ fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
         (0..report.outcomes.len()).filter(|number| verdict.expectation(*number) == status).count()
     });
     let all = report.outcomes.len() + unnamed;
-    let by_hand = run.plan().by_hand.is_some();
+    let by_hand = run.plan().manual_deployment.is_some();
     if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
         return format!(
             "{}: {}",
@@ -392,7 +392,7 @@ pub fn inconclusive_reason(
     let is_broken = report.outcomes.get(number).is_some_and(ExpectationOutcome::is_broken);
     let found = run
         .plan()
-        .doubts
+        .caveats
         .iter()
         .chain(verdict.caveats())
         .find(|caveat| caveat.turns(&expected.value, is_broken));

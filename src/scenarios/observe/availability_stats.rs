@@ -3,7 +3,7 @@
 //! All values are integers; percentages are computed for display.
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Str};
-use crate::kernel::{ChunkedList, NoteRecord, OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{ChunkedList, NoteRecord, OrderedMap, SimTime, Span};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLossReason, RequestNote};
 
@@ -82,7 +82,7 @@ pub struct Metrics {
     /// The number of served requests, by Service and pod name.
     pub served_by: OrderedMap<ObjectKey, OrderedMap<Str, u64>>,
     /// Requests forwarded by an ingress controller, by host and path, Ingress or route, and Service.
-    pub ways: OrderedMap<(Str, (Kind, ObjectKey), ObjectKey), RequestCounts>,
+    pub requests_by_route: OrderedMap<(Str, (Kind, ObjectKey), ObjectKey), RequestCounts>,
     /// The time of the last response, by client and pod name.
     last_served: OrderedMap<Str, OrderedMap<Str, SimTime>>,
     /// Requests by client.
@@ -159,7 +159,7 @@ impl Metrics {
                 if let Some(routing) = &request.led {
                     let route = (routing.kind, routing.by.clone());
                     let key = (routing.rule.clone(), route, routing.service.clone());
-                    self.ways.entry(key).or_default().record_request(
+                    self.requests_by_route.entry(key).or_default().record_request(
                         record.at,
                         request.took,
                         request.lost,

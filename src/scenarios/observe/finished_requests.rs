@@ -16,7 +16,7 @@ impl Observation {
         record: &NoteRecord<Note>,
         request: &RequestNote,
     ) {
-        self.flow.record_request(record.at, request, (&self.model, &self.directory));
+        self.request_rate.record_request(record.at, request, (&self.model, &self.directory));
         let is_node_local =
             request.lost.is_none() && is_node_local(request, &self.model, &self.directory);
         let cpu_wait = self.cpu_waits.take(record.actor, request);

@@ -167,13 +167,13 @@ pub struct Observation {
     /// Manual commands and downtime.
     pub upkeep: OperatingCostTracker,
     /// Requests per second.
-    pub flow: RequestsPerSecond,
+    pub request_rate: RequestsPerSecond,
     /// The network paths of requests.
-    pub ways: RequestPaths,
+    pub request_paths: RequestPaths,
     /// The invariant checks and their violations.
     pub invariants: Invariants,
     /// The most recent messages and API calls.
-    pub tape: MessageLog,
+    pub message_log: MessageLog,
     /// The steps of the latest elections.
     #[doc(hidden)]
     pub elections: ElectionLog,
@@ -184,7 +184,7 @@ pub struct Observation {
     /// The `etcdctl` operations and their results.
     pub history: EtcdctlHistory,
     /// The timestamped audit events of all API servers.
-    pub trail: ChunkedList<(SimTime, Arc<AuditEvent>)>,
+    pub audit_log: ChunkedList<(SimTime, Arc<AuditEvent>)>,
     /// The number of notes that may have changed a predicate's result.
     changes: u64,
     votes: ChunkedList<NoteRecord<VoteDecision>>,
@@ -219,14 +219,14 @@ impl Observation {
             steps: step_log::StepLog::default(),
             metrics: Metrics::new(brief),
             upkeep: OperatingCostTracker::default(),
-            flow: RequestsPerSecond::default(),
-            ways: RequestPaths::new(brief),
+            request_rate: RequestsPerSecond::default(),
+            request_paths: RequestPaths::new(brief),
             invariants: Invariants::default(),
-            tape: MessageLog::new(brief),
+            message_log: MessageLog::new(brief),
             disks: WrittenFileStore::default(),
             answers: ChunkedList::default(),
             history: EtcdctlHistory::default(),
-            trail: ChunkedList::default(),
+            audit_log: ChunkedList::default(),
             changes: 0,
             votes: ChunkedList::default(),
             last_heartbeats: SharedMap::default(),
@@ -300,7 +300,7 @@ impl Observation {
     /// Disables the message log, the election log and the recording of request paths.
     #[doc(hidden)]
     pub fn disable_message_log(&mut self) {
-        (self.tape, self.ways) = (MessageLog::new(true), RequestPaths::new(true));
+        (self.message_log, self.request_paths) = (MessageLog::new(true), RequestPaths::new(true));
         self.elections.disable();
     }
 
@@ -368,9 +368,9 @@ impl Observation {
         self.invariants.check_note(record);
         self.metrics.record_note(record);
         self.upkeep.record_note(record);
-        self.tape.record_note(record);
+        self.message_log.record_note(record);
         self.elections.record_note(record);
-        self.ways.record_note(record);
+        self.request_paths.record_note(record);
         self.history.record_note(&record.note);
         self.changes += u64::from(notable_changes::may_affect_predicates(&record.note));
         if let Note::Request(request) = &record.note {
@@ -395,7 +395,7 @@ impl Observation {
         }
         if let Note::Audited(event) = &record.note {
             self.journal.push(JournalEntry::Audit(event.clone()));
-            self.trail.push((record.at, event.clone()));
+            self.audit_log.push((record.at, event.clone()));
         }
         self.track_stopped_leaders(record.at, &record.note);
         if let Note::Restored(restored) = &record.note {
@@ -420,7 +420,7 @@ impl Observer<Cluster> for Observation {
     fn before(&mut self, event: &Event<Msg>) {
         self.last_receiver = event.to.slot;
         self.facts.propagate_event_cause(event);
-        self.tape.record_delivery(event);
+        self.message_log.record_delivery(event);
         if !self.pending_commands.is_empty() || object_outcomes::step_write(event).is_some() {
             self.outcomes.record_message(event, &self.directory, &self.model);
         }

@@ -42,7 +42,7 @@ impl<'a> CommandStarts<'a> {
         let command = action.typed_command();
         let last = std::mem::replace(&mut self.last_request, command.map(|text| (at, text)));
         !last.is_some_and(|(last_at, text)| {
-            let request = RecordedCommand { sent: &action.whom(), typed: command };
+            let request = RecordedCommand { sent: &action.target_text(), typed: command };
             Some(text) == command && last_at <= at && request.continues_after(at.since(last_at))
         })
     }

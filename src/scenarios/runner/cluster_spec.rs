@@ -59,7 +59,7 @@ pub fn build_cluster_spec(plan: &Plan) -> ClusterSpec {
             .iter()
             .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
             .collect(),
-        by_hand: plan.by_hand.clone(),
+        manual_deployment: plan.manual_deployment.clone(),
         metrics_server: cluster.addons.contains(&Addon::MetricsServer),
         // A user-defined StorageClass replaces the built-in default class if it has the same name.
         default_storage_class: !plan.objects.iter().any(|object| {

@@ -34,7 +34,7 @@ pub enum HostFailure {
 
 /// All host and client failures. Empty in a run with Kubernetes.
 pub fn host_failures(run: &Run) -> Vec<HostFailure> {
-    if run.plan().by_hand.is_none() {
+    if run.plan().manual_deployment.is_none() {
         return Vec::new();
     }
     let machines = run.plan().cluster.nodes.iter();
@@ -73,7 +73,7 @@ pub struct HostContainers {
 /// The state of the containers on a machine without Kubernetes.
 pub fn host_containers(run: &Run, machine: &str) -> HostContainers {
     let (sim, now) = (run.sim(), run.now());
-    let containers = run.plan().by_hand.iter().flat_map(|plan| &plan.containers);
+    let containers = run.plan().manual_deployment.iter().flat_map(|plan| &plan.containers);
     let containers = containers.filter(|container| container.machine == machine);
     let planned =
         containers.filter(|container| container.at.is_none_or(|at| at <= now.since(SimTime::ZERO)));

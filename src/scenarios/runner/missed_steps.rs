@@ -210,7 +210,7 @@ fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
         length.as_ref().is_some_and(|length| base + length.value.0 <= step.at)
     };
     let is_exempt =
-        plan.is_bare || plan.expect.is_empty() || all_steps_may_miss(plan) || may_miss(step);
+        plan.expects_health || plan.expect.is_empty() || all_steps_may_miss(plan) || may_miss(step);
     let is_fault = step.action.value.written().is_some();
     is_fault && !is_exempt && plan.expect.iter().all(|expectation| has_closed(&expectation.value))
 }
@@ -219,7 +219,7 @@ fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
 /// `before` expectations, because their outcomes are final once they pass.
 fn depends_on_later_steps(plan: &Plan) -> bool {
     let mut all = plan.expect.iter().map(|expectation| &expectation.value);
-    plan.is_bare
+    plan.expects_health
         || !all.all(|kind| matches!(kind, Expectation::Eventually(_) | Expectation::Before(_)))
 }
 

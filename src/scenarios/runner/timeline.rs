@@ -55,7 +55,7 @@ pub struct TimeMarker {
     /// The bookmark name in the other language, the typed command of a `request` step, or empty.
     pub alias: String,
     /// The step's target in scenario syntax, or empty.
-    pub whom: String,
+    pub target_text: String,
     /// The description.
     pub note: String,
 }
@@ -293,7 +293,11 @@ impl Timeline {
                     kind,
                     name: action.word().to_owned(),
                     alias: command.unwrap_or_default().to_owned(),
-                    whom: if command.is_some() { String::new() } else { action.whom() },
+                    target_text: if command.is_some() {
+                        String::new()
+                    } else {
+                        action.target_text()
+                    },
                     note: note.to_owned(),
                 });
             }
@@ -307,7 +311,7 @@ impl Timeline {
                     kind,
                     name,
                     alias: bookmark.alias.clone(),
-                    whom: target,
+                    target_text: target,
                     note,
                 });
             }
@@ -319,7 +323,7 @@ impl Timeline {
                 kind: MarkKind::Own,
                 name,
                 alias: String::new(),
-                whom: target,
+                target_text: target,
                 note,
             });
         }

@@ -235,7 +235,7 @@ impl Verdict {
             verdict.add_failed_command(run, failure, errors);
         }
         verdict.check_drains(run);
-        if run.plan().is_bare {
+        if run.plan().expects_health {
             verdict.check_final_health(run, outcomes, &mut caveats);
         }
         verdict.add_probe_errors(run);
@@ -288,7 +288,7 @@ impl Verdict {
     /// as an unanswered command.
     fn check_drains(&mut self, run: &Run) {
         for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
-            match (run.plan().is_bare, &drain.why) {
+            match (run.plan().expects_health, &drain.why) {
                 (true, unfinished_drains::DrainStatus::Held(_)) => {
                     self.add_reason(VerdictStatus::Failed, VerdictCause::Drain(drain))
                 }
@@ -346,7 +346,7 @@ impl Verdict {
         host_failures(run)
             .into_iter()
             .for_each(|host| self.add_reason(VerdictStatus::Failed, VerdictCause::Host(host)));
-        if run.plan().by_hand.is_none() {
+        if run.plan().manual_deployment.is_none() {
             self.check_clients(run, caveats, &exempt);
             self.add_unproven_problems(run);
             self.add_eviction_loops(run);

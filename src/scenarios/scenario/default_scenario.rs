@@ -136,7 +136,7 @@ fn cron_job_trigger_step(object: &Object, at: TimeSpan) -> Option<Step> {
 #[doc(hidden)]
 pub fn trial_of<'p>(plan: &Plan, step: &'p PlannedStep) -> Option<&'p ObjectRef> {
     let Action::CreateJob(CreateJob { from }) = &step.action.value else { return None };
-    (plan.is_bare && from.span == Span::default()).then_some(&from.value)
+    (plan.expects_health && from.span == Span::default()).then_some(&from.value)
 }
 
 /// The least time that a pod takes to complete, by its commands and the declared `runs_for` of its images.

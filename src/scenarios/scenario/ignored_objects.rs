@@ -45,7 +45,7 @@ impl Plan {
     /// Removes the generated expectations about ignored objects, so that no report counts them as held.
     pub(crate) fn remove_ignored_expectations(&mut self) {
         let names = self.ignored_names();
-        if self.is_bare && !names.is_empty() {
+        if self.expects_health && !names.is_empty() {
             self.expect.retain(|expected| {
                 subject_of(&expected.value).is_none_or(|(_, key)| !is_ignored(&names, &key))
             });

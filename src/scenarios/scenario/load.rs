@@ -293,7 +293,7 @@ impl<'s> ScenarioLoader<'s> {
         let mut caveats = caveats::find_caveats(&catalog, &all, self.dumped_objects());
         caveats.retain(Caveat::can_block_pods);
         let plan = Plan::new(scenario, &manifests, &later);
-        Some(self.finish_plan(Plan { is_bare: true, doubts: caveats, ..plan }, catalog))
+        Some(self.finish_plan(Plan { expects_health: true, caveats, ..plan }, catalog))
     }
 
     /// Adds a step for each Secret that a program would generate. Returns their manifests by step index.
@@ -372,12 +372,12 @@ impl<'s> ScenarioLoader<'s> {
         self.shortened = overrides.until.is_some();
         self.validate_scenario(&scenario, &manifests, &later, id);
         self.report_invisible_character(id);
-        let is_bare = scenario.expect.is_empty();
+        let expects_health = scenario.expect.is_empty();
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
-        let caveats = self.scenario_caveats(&scenario, &all, &catalog, is_bare);
+        let caveats = self.scenario_caveats(&scenario, &all, &catalog, expects_health);
         Some(self.finish_plan(
-            Plan { is_bare, doubts: caveats, ..Plan::new(scenario, &manifests, &later) },
+            Plan { expects_health, caveats, ..Plan::new(scenario, &manifests, &later) },
             catalog,
         ))
     }
@@ -391,7 +391,7 @@ impl<'s> ScenarioLoader<'s> {
         scenario: &Scenario,
         all: &[&Manifest],
         catalog: &crate::images::Catalog,
-        is_bare: bool,
+        expects_health: bool,
     ) -> Vec<caveats::Caveat> {
         let mut caveats = caveats::find_caveats(catalog, all, self.dumped_objects());
         let objects: Vec<_> =
@@ -408,7 +408,7 @@ impl<'s> ScenarioLoader<'s> {
         let steps: Vec<_> = scenario.steps.iter().map(|step| &step.action.value).collect();
         caveats.extend(caveats::missing_service_account_tokens::deleted_account_caveats(&steps));
         caveats.retain(|caveat| {
-            if is_bare {
+            if expects_health {
                 caveat.can_block_pods() || !scenario.traffic.is_empty()
             } else {
                 caveat.applies_to_scenarios()

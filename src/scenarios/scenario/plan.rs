@@ -49,17 +49,17 @@ pub struct Plan {
     /// The initial cluster.
     pub cluster: ClusterPlan,
     /// The manual deployment, in a scenario without Kubernetes.
-    pub by_hand: Option<ManualDeployment>,
+    pub manual_deployment: Option<ManualDeployment>,
     /// The objects to apply at the beginning, in the order of the manifests.
     pub objects: Vec<Object>,
     /// The indexes in `objects` that start a new `kubectl apply`, because they depend on an earlier CRD or
     /// webhook.
-    pub further: Vec<usize>,
+    pub apply_starts: Vec<usize>,
     /// Whether the plan has no explicit expectations. In that case every object must be accepted and be
     /// running at the end.
-    pub is_bare: bool,
+    pub expects_health: bool,
     /// Unsimulated behavior that could change the verdict.
-    pub doubts: Vec<Caveat>,
+    pub caveats: Vec<Caveat>,
     /// The clients that call Services.
     pub traffic: Vec<Traffic>,
     /// The steps, sorted by time and then by source order.
@@ -174,7 +174,7 @@ fn to_sim_time(span: TimeSpan) -> SimTime {
 impl Plan {
     /// The objects of each initial `kubectl apply`, in order.
     pub fn applies(&self) -> impl Iterator<Item = &[Object]> {
-        let ends = self.further.iter().copied().chain([self.objects.len()]);
+        let ends = self.apply_starts.iter().copied().chain([self.objects.len()]);
         ends.scan(0, move |begin, end| self.objects.get(std::mem::replace(begin, end)..end))
     }
 
@@ -261,7 +261,7 @@ impl Plan {
         if cluster.control_planes == 0 {
             cluster.addons.clear();
         }
-        let by_hand = scenario.before_kubernetes.map(|manual| {
+        let manual_deployment = scenario.before_kubernetes.map(|manual| {
             (cluster.control_planes, cluster.etcd) = (0, 0);
             cluster.addons.clear();
             cluster.groups.clear();
@@ -271,7 +271,7 @@ impl Plan {
         });
         let objects: Vec<Vec<Object>> = manifests.iter().map(objects_of).collect();
         let before = |index: usize| objects[..index].iter().map(Vec::len).sum();
-        let further = find_apply_start_indexes(manifests).into_iter().map(before).collect();
+        let apply_starts = find_apply_start_indexes(manifests).into_iter().map(before).collect();
         Plan {
             // Keep the title on one line, because a second line could be mistaken for Prova's own output.
             title: scenario.title.replace('\n', " "),
@@ -279,11 +279,11 @@ impl Plan {
             seed: scenario.seed,
             until: to_sim_time(scenario.until.value.0),
             cluster,
-            by_hand,
-            is_bare: false,
-            doubts: Vec::new(),
+            manual_deployment,
+            expects_health: false,
+            caveats: Vec::new(),
             objects: objects.into_iter().flatten().collect(),
-            further,
+            apply_starts,
             traffic: scenario.traffic,
             steps,
             expect: scenario.expect,
@@ -299,8 +299,8 @@ impl Plan {
         expectations: impl IntoIterator<Item = Expectation>,
     ) -> Plan {
         self.expect = expectations.into_iter().map(Spanned::bare).collect();
-        self.is_bare = false;
-        self.doubts.retain(Caveat::applies_to_scenarios);
+        self.expects_health = false;
+        self.caveats.retain(Caveat::applies_to_scenarios);
         self
     }
 
@@ -308,9 +308,9 @@ impl Plan {
     /// about objects that might still appear count.
     pub fn is_open(&self, expectation: &Expectation, failed: bool) -> bool {
         let counts = |caveat: &&Caveat| {
-            !self.is_bare || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
+            !self.expects_health || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
         };
-        self.doubts.iter().filter(counts).any(|caveat| caveat.turns(expectation, failed))
+        self.caveats.iter().filter(counts).any(|caveat| caveat.turns(expectation, failed))
     }
 }
 

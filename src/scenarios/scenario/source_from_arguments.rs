@@ -187,7 +187,7 @@ pub(super) fn reproduces_plan(source: &ScenarioSource, plan: &Plan, sources: &dy
         step_times.filter(|at| *at <= plan.until).collect::<Vec<_>>()
     };
     let same_run = (plan.seed, plan.until) == (reloaded.seed, reloaded.until)
-        && (&plan.objects, &plan.further) == (&reloaded.objects, &reloaded.further)
+        && (&plan.objects, &plan.apply_starts) == (&reloaded.objects, &reloaded.apply_starts)
         && plan.traffic.len() == reloaded.traffic.len()
         && step_times(plan) == step_times(&reloaded);
     same_machines && same_programs && same_run

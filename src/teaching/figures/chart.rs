@@ -18,7 +18,7 @@ use super::{DrawResult, FigureKind, FigureSpec, parts};
 pub(super) const KIND: FigureKind = FigureKind {
     name: "chart",
     view: "metrics",
-    fits: |plan| plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10,
+    fits: |plan| plan.manual_deployment.is_none() && plan.cluster.nodes.len() <= 10,
     draw,
 };
 

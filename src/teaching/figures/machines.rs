@@ -23,7 +23,7 @@ pub(super) fn fits_narrow_layout(plan: &Plan) -> bool {
 
 /// Whether the nodes fit and the cluster runs Kubernetes with one control plane node.
 pub(super) fn fits_with_one_control_plane(plan: &Plan) -> bool {
-    fits_narrow_layout(plan) && plan.by_hand.is_none() && plan.cluster.control_planes == 1
+    fits_narrow_layout(plan) && plan.manual_deployment.is_none() && plan.cluster.control_planes == 1
 }
 
 /// One column for each node.

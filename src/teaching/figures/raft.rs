@@ -32,7 +32,9 @@ const COMPACT_FIVE_MEMBER_LAYOUT: &[Point] =
     &[(165, 50), (276, 116), (226, 236), (104, 236), (54, 116)];
 
 pub(super) fn supports_scenario(plan: &Plan) -> bool {
-    (1..=5).contains(&plan.cluster.etcd) && plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10
+    (1..=5).contains(&plan.cluster.etcd)
+        && plan.manual_deployment.is_none()
+        && plan.cluster.nodes.len() <= 10
 }
 
 pub(super) const fn role_style(role: EtcdMemberState) -> (StatusColor, PictureLabel) {

@@ -16,7 +16,7 @@ use super::{DrawResult, FigureKind, FigureSpec};
 pub(super) const KIND: FigureKind = FigureKind {
     name: "request",
     view: "request",
-    fits: |plan| plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10,
+    fits: |plan| plan.manual_deployment.is_none() && plan.cluster.nodes.len() <= 10,
     draw,
 };
 

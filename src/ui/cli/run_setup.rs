@@ -145,8 +145,8 @@ fn in_cluster_clients_note(plan: &Plan, lang: Lang) -> Option<String> {
 
 /// Notes that the arguments are applied one at a time, because a single `kubectl apply` would fail.
 fn sequential_apply_note(plan: &Plan, lang: Lang) -> Option<String> {
-    let args = [("count", (plan.further.len() + 1).to_string())];
-    (!plan.further.is_empty()).then(|| CliMessage::OneByOne.fill(lang, &args))
+    let args = [("count", (plan.apply_starts.len() + 1).to_string())];
+    (!plan.apply_starts.is_empty()).then(|| CliMessage::OneByOne.fill(lang, &args))
 }
 
 /// Returns the exit code for a failed load. An unreadable file on the command line counts as an I/O error,

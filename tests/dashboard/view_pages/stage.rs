@@ -145,9 +145,9 @@ pub(crate) fn rows<'p>(page: &'p Page, head: &str) -> Vec<&'p PageRow> {
 }
 
 pub(crate) fn deliveries(run: &Run) -> Vec<&Delivery> {
-    run.seen().expect("the run is observed").tape.deliveries().collect()
+    run.seen().expect("the run is observed").message_log.deliveries().collect()
 }
 
 pub(crate) fn calls(run: &Run) -> Vec<&LoggedCall> {
-    run.seen().expect("the run is observed").tape.calls().collect()
+    run.seen().expect("the run is observed").message_log.calls().collect()
 }

@@ -18,7 +18,8 @@
 //! The line declares the module and `PluginId::NodeMaintenance`. The dashboard's scheduler view then shows the
 //! plugin.
 //!
-//! - A plugin with arguments also gets a field in `Profile`. A setting for its weight is one line in `config.rs`.
+//! - A plugin with arguments also gets a field in `Profile` and an arm in `configured!`. A setting for its weight
+//!   is one line in `config.rs`.
 //! - `cargo fmt` does not find modules that a macro declares. Run `rustfmt --edition 2024 FILE` on a plugin.
 //!
 //! A new plugin runs in every scenario. Only an additional profile can turn it off:

@@ -264,7 +264,7 @@ impl RolloutExperiment {
         causes.extend((!hookless.is_empty()).then_some(ProblemText::NoPreStop));
         causes.extend((!is_probed).then_some(ProblemText::NoProbe));
         causes.extend(causes.is_empty().then_some(ProblemText::HookTooShort));
-        let mut caveats = trial.run.plan().doubts.iter();
+        let mut caveats = trial.run.plan().caveats.iter();
         let cause = if caveats.any(|caveat| caveat.field.ends_with("preStop")) {
             localize!(lang, DumpText::HookUnknown)
         } else {

@@ -41,7 +41,7 @@ impl History {
             }
             counts
         });
-        let lost = observation.flow.seconds().scan(0, |total, second| {
+        let lost = observation.request_rate.seconds().scan(0, |total, second| {
             *total += u64::from(second.lost);
             Some(*total)
         });

@@ -235,7 +235,10 @@ impl RemedySearch {
         // A written expectation may require an outage, which a change can cause without saving any request.
         let (original, times) = (self.replays.original(), &baseline.problem_times);
         let is_transient = times.iter().any(|at| *at < original.plan().until);
-        if is_transient && !original.plan().is_bare && !measurement.saves_requests_of(baseline) {
+        if is_transient
+            && !original.plan().expects_health
+            && !measurement.saves_requests_of(baseline)
+        {
             let before =
                 self.replays.result(&Variation::default(), times, &Reading::record_health)?;
             let after = self.replays.result(&variation, times, &Reading::record_health)?;

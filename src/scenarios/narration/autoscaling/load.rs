@@ -212,9 +212,12 @@ impl ClientLoad {
 fn routed_services(spec: &Traffic, has_url: bool, observation: &Observation) -> Vec<ObjectKey> {
     match (has_url, &spec.url) {
         (false, _) => Vec::new(),
-        (true, Some(_)) => {
-            observation.metrics.ways.keys().map(|(.., service)| service.clone()).collect()
-        }
+        (true, Some(_)) => observation
+            .metrics
+            .requests_by_route
+            .keys()
+            .map(|(.., service)| service.clone())
+            .collect(),
         (true, None) => {
             let text = spec.service.value.as_str();
             let text = text.strip_prefix("service/").unwrap_or(text);

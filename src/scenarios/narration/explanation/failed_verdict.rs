@@ -110,7 +110,7 @@ pub(super) fn add_final_failures(
     for reason in failures_to_diagnose(run, &report).take(MAX_SUBJECTS) {
         // A written expectation can ask for more than the manifests do.
         let is_final = matches!(reason.cause, VerdictCause::Object(..))
-            || run.plan().is_bare && matches!(reason.cause, VerdictCause::Expectation(_));
+            || run.plan().expects_health && matches!(reason.cause, VerdictCause::Expectation(_));
         let Some((_, failed)) = failed_subject(run, &report, &reason.cause) else { continue };
         let Subject::Object(kind, key) = &failed else { continue };
         let exists = run.seen().is_some_and(|seen| seen.model.get(*kind, key).is_some());
@@ -167,7 +167,9 @@ pub(super) fn failed_subject(
         VerdictCause::Drain(drain) => {
             Subject::Object(Kind::Node, ObjectKey::new("", drain.node.clone()))
         }
-        VerdictCause::Host(HostFailure::Client { name, .. }) if run.plan().by_hand.is_none() => {
+        VerdictCause::Host(HostFailure::Client { name, .. })
+            if run.plan().manual_deployment.is_none() =>
+        {
             Subject::Client(name.clone())
         }
         VerdictCause::ControlPlane(_) => Subject::Cluster,

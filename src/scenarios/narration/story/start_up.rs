@@ -30,7 +30,7 @@ pub(super) struct StartUp {
     /// The text that is shown instead of the number of applied objects if some were refused.
     failed_command: Option<String>,
     /// The numbers of containers and machines of a scenario without Kubernetes.
-    by_hand: Option<(usize, usize)>,
+    manual_deployment: Option<(usize, usize)>,
     /// The workloads that have become ready, with their numbers of pods.
     ready: Vec<String>,
     /// The workloads that have failed, or became ready only after a step.
@@ -44,8 +44,8 @@ impl StartUp {
             objects: plan.objects.len(),
             applies_left: if plan.objects.is_empty() { 0 } else { plan.applies().count() },
             later_applies: applying.map(|step| step.at).collect(),
-            by_hand: plan
-                .by_hand
+            manual_deployment: plan
+                .manual_deployment
                 .as_ref()
                 .map(|manual| (manual.containers.len(), plan.cluster.nodes.len())),
             ..StartUp::default()
@@ -83,7 +83,7 @@ impl StartUp {
     }
 
     pub(super) fn on_manual_setup(&mut self, at: SimTime) {
-        self.period = self.period.or(self.by_hand.map(|_| (at, at)));
+        self.period = self.period.or(self.manual_deployment.map(|_| (at, at)));
     }
 
     pub(super) fn on_ready(&mut self, at: SimTime, workload: &str, pods: usize) {
@@ -115,7 +115,7 @@ impl Story {
             .failed_command
             .take()
             .or(start_up.running.take().map(|(_, sentence)| sentence));
-        let text = match start_up.by_hand {
+        let text = match start_up.manual_deployment {
             Some((count, nodes)) => NarrationMessage::SetUpByHand
                 .fill(lang, &[("count", count.to_string()), ("nodes", nodes.to_string())]),
             None => command.clone().unwrap_or_else(|| {

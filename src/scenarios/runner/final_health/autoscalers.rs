@@ -40,7 +40,7 @@ pub(super) fn check_autoscaler(
     }
     // The status names a missing request only once there are metrics, and only if no other metric is in use.
     // In a run with expectations it stays a remark, so that grades stay as they are.
-    if let Some(error) = find_missing_request(scaler, model).filter(|_| run.plan().is_bare) {
+    if let Some(error) = find_missing_request(scaler, model).filter(|_| run.plan().expects_health) {
         return Some(UnhealthyReason::NeverScaling(error));
     }
     let active =

@@ -32,7 +32,9 @@ pub fn failed_commands(run: &Run) -> impl Iterator<Item = CommandFailure> {
 
 /// The result of [`failed_commands`], each with the errors that the command reported.
 pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDetail])> {
-    let Some(observation) = run.seen().filter(|_| run.plan().is_bare) else { return Vec::new() };
+    let Some(observation) = run.seen().filter(|_| run.plan().expects_health) else {
+        return Vec::new();
+    };
     let mut failures: OrderedMap<FactId, (CommandFailure, &[ErrorDetail])> = OrderedMap::new();
     for (id, fact) in observation.facts.iter() {
         let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what

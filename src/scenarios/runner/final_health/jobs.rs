@@ -1,5 +1,7 @@
 //! Decides whether a Job or CronJob is fine, undecided or failed, for both the verdict and the diagnosis.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use crate::Run;
 use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::job::{COMPLETE, FAILED, FAILURE_TARGET};
@@ -215,7 +217,7 @@ fn is_within_usual_time(run: &Run, model: &CommittedState, job: &Job) -> bool {
 pub(super) fn check_job(run: &Run, job: &Job, model: &CommittedState) -> Option<UnhealthyReason> {
     match job_state(run, job) {
         JobState::Failed(reason) => Some(reason),
-        JobState::Fine | JobState::Undecided(_) if run.plan().is_bare => None,
+        JobState::Fine | JobState::Undecided(_) if run.plan().expects_health => None,
         JobState::Undecided(JobQuestion::Retrying(pod) | JobQuestion::Queued(Some(pod))) => {
             Some(UnhealthyReason::Pod(pod))
         }
@@ -239,7 +241,7 @@ pub(super) fn failure_condition(job: &Job) -> Option<&Condition> {
 
 /// The history of a CronJob. It counts only in a run without expectations, so it changes no exercise's grade.
 pub(crate) fn cron_job_history<'r>(run: &'r Run, meta: &ObjectMeta) -> Option<&'r CronJobHistory> {
-    run.seen().filter(|_| run.plan().is_bare)?.outcomes.cron_jobs.get(&meta.uid)
+    run.seen().filter(|_| run.plan().expects_health)?.outcomes.cron_jobs.get(&meta.uid)
 }
 
 /// Selects a CronJob's latest finished Job, unless it was cleaned up, and all newer Jobs. The newer Jobs alone

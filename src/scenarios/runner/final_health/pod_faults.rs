@@ -1,5 +1,7 @@
 //! Detects problems in pods that report a healthy status.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use std::sync::Arc;
 
 use crate::Run;
@@ -94,11 +96,11 @@ pub(crate) fn steps_before_restart(run: &Run, container: &ContainerStatus) -> Ve
     let updates_pod = |number: usize| {
         let objects = run.plan().steps.get(number).into_iter().flat_map(|step| &step.objects);
         let mut specs = objects.filter_map(Pod::of).flat_map(|pod| pod.spec.regular_containers());
-        run.plan().is_bare && specs.any(|spec| spec.name == container.name)
+        run.plan().expects_health && specs.any(|spec| spec.name == container.name)
     };
     let steps = planned.chain(manual).enumerate().filter(|(number, (at, action))| {
         (!matches!(action, Action::CreateJob(_) | Action::Apply(_)) || updates_pod(*number))
-            && (!run.plan().is_bare || (from..=until).contains(&Some(*at)))
+            && (!run.plan().expects_health || (from..=until).contains(&Some(*at)))
     });
     steps.map(|(number, _)| number).collect()
 }

@@ -1,5 +1,7 @@
 //! Finds the closed ports of pods and Services, from the programs that the container runtimes have run.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use crate::Run;
 use crate::api::service::{ServicePort, ServiceType};
 use crate::api::{Container, IntOrString, Kind, ObjectKey, Pod, Resource as _, Service, Str};
@@ -251,5 +253,5 @@ fn unproven_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
 
 /// Whether the run has no expectations and no clients, so that nothing would notice a refused connection.
 fn is_only_applied(run: &Run) -> bool {
-    run.plan().is_bare && run.plan().traffic.is_empty()
+    run.plan().expects_health && run.plan().traffic.is_empty()
 }

@@ -103,7 +103,8 @@ pub(super) fn was_last_reported_ready(pod: &Pod) -> bool {
 pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
     let is_dns =
         *kind == Kind::Deployment && key.namespace == NS_KUBE_SYSTEM && key.name == CORE_DNS;
-    let is_judged = (is_dns || matches!(*kind, Kind::DaemonSet | Kind::Pod)) && run.plan().is_bare;
+    let is_judged =
+        (is_dns || matches!(*kind, Kind::DaemonSet | Kind::Pod)) && run.plan().expects_health;
     let Some(observation) = run.seen().filter(|_| is_judged) else { return false };
     let (model, sim) = (&observation.model, run.sim());
     let is_node_down = |pod: &Pod| {

@@ -47,7 +47,8 @@ pub(super) fn check_claim(
     let awaits_consumer = class.is_some_and(|class| class.waits());
     let is_young =
         meta.creation_timestamp.is_none_or(|at| run.now().since(at.0) <= BINDING_TIMEOUT);
-    if (is_young || awaits_consumer) && (!run.plan().is_bare || can_get_volume(claim, model)) {
+    if (is_young || awaits_consumer) && (!run.plan().expects_health || can_get_volume(claim, model))
+    {
         return None;
     }
     // Ignore the built-in default class.

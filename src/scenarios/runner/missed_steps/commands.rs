@@ -170,14 +170,15 @@ impl<'r> CommandLog<'r> {
 
     /// Reports each initial `kubectl apply` of the plan's manifests that was rejected or got no response.
     pub(super) fn report_initial_commands(&self, findings: &mut StepFindings) {
-        let is_bare = self.run.plan().is_bare;
+        let expects_health = self.run.plan().expects_health;
         for command in
             self.run.initial_applies().iter().filter_map(|event| self.commands.get(event))
         {
             if command.answer.is_none() && self.run.is_over() {
-                let list = if is_bare { &mut findings.reasons } else { &mut findings.remarks };
+                let list =
+                    if expects_health { &mut findings.reasons } else { &mut findings.remarks };
                 list.push(command.miss(MissReason::Unanswered).to_finding(None));
-            } else if command.error().is_some() && !is_bare {
+            } else if command.error().is_some() && !expects_health {
                 findings.remarks.push(command.miss(MissReason::Refused).to_finding(None));
             }
         }
@@ -191,7 +192,7 @@ impl<'r> CommandLog<'r> {
         executed: &ExecutedStep,
         remarks: &mut Vec<Untested>,
     ) -> Option<Miss> {
-        let (action, is_bare) = (&step.action.value, self.run.plan().is_bare);
+        let (action, expects_health) = (&step.action.value, self.run.plan().expects_health);
         let is_request = matches!(action, Action::Request(_));
         // Do not check API requests from a recorded session, because errors and conflicts are normal for API
         // clients.
@@ -199,7 +200,7 @@ impl<'r> CommandLog<'r> {
             return None;
         }
         for (_, (description, target)) in
-            self.failures.range(executed.events.clone()).filter(|_| !is_bare)
+            self.failures.range(executed.events.clone()).filter(|_| !expects_health)
         {
             let text = |lang| {
                 in_step(Some(step), description.text.fill(lang, &[("target", target)]), lang)
@@ -213,12 +214,12 @@ impl<'r> CommandLog<'r> {
             return self.judge_unchanged(step, &commands().collect::<Vec<_>>(), remarks);
         };
         // In a run without expectations, the error has already failed the run, so do not report it again.
-        if is_bare && command.error().is_some() && !is_request {
+        if expects_health && command.error().is_some() && !is_request {
             return None;
         }
         // Without expectations, a refusal gets here only if the command hid it by exiting with 0.
-        let is_remark = reason == MissReason::Refused && (is_request || !is_bare)
-            || reason == MissReason::Unanswered && !is_bare;
+        let is_remark = reason == MissReason::Refused && (is_request || !expects_health)
+            || reason == MissReason::Unanswered && !expects_health;
         if !is_remark && !self.is_expected(command) {
             let reason = if reason == MissReason::Refused { MissReason::Unchanged } else { reason };
             let similar = spelling::suggest_for_errors(command.errors, &self.observation.model);

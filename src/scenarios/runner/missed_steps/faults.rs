@@ -70,7 +70,7 @@ fn covers_unknown_survivor(step: &PlannedStep, run: &Run) -> bool {
     let steps = &run.plan().steps;
     let follows_dynamic_fault = steps.iter().any(|earlier| {
         let action = &earlier.action.value;
-        earlier.at < step.at && is_fault(action) && is_dynamic(&action.whom())
+        earlier.at < step.at && is_fault(action) && is_dynamic(&action.target_text())
     });
 
     let is_twin_that_struck = |executed: &ExecutedStep| {
@@ -117,7 +117,7 @@ fn target_of(action: &Action) -> String {
     if let Action::ClockDrift(fault) = action {
         return fault.target.value.to_string();
     }
-    let target = action.whom();
+    let target = action.target_text();
     if target.is_empty() { "etcd".to_owned() } else { target }
 }
 

@@ -185,9 +185,10 @@ impl Preconditions<'_> {
     /// `host_of(…)`, any target is accepted, because the scenario's author cannot know which process was
     /// affected and has to recover all that might have been.
     fn follows_its_fault(&self, action: &Action) -> Checked {
-        let StepEffect::Ends { what: ended, whom: target } = action.effect() else { return Ok(()) };
+        let StepEffect::Ends { what: ended, target } = action.effect() else { return Ok(()) };
         let begins = |step: &PlannedStep| {
-            let StepEffect::Begins { what, whom: affected, .. } = step.action.value.effect() else {
+            let StepEffect::Begins { what, target: affected, .. } = step.action.value.effect()
+            else {
                 return matches!(step.action.value, Action::ElectionTrial(_));
             };
             what == ended && (target.is_empty() || affected == target || is_dynamic(&affected))

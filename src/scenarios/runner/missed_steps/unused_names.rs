@@ -88,7 +88,7 @@ fn unused_image(reason: MissReason, name: &str, used: &OrderedSet<&str>) -> Miss
 
 /// The names of all images that the run uses.
 fn used_images<'r>(plan: &'r Plan, observation: &'r Observation) -> OrderedSet<&'r str> {
-    let manual = plan.by_hand.iter().flat_map(|deployment| &deployment.containers);
+    let manual = plan.manual_deployment.iter().flat_map(|deployment| &deployment.containers);
     let in_steps = plan.steps.iter().filter_map(|step| {
         let Action::SetImage(change) = &step.action.value else { return None };
         Some(change.image.as_str())

@@ -42,7 +42,7 @@ pub(super) fn find_audit_entry(
     (start, end): Interval,
     observation: &Observation,
 ) -> Evaluation {
-    let mut entries = observation.trail.iter().filter(|(at, _)| (start..=end).contains(at));
+    let mut entries = observation.audit_log.iter().filter(|(at, _)| (start..=end).contains(at));
     let found = entries.find_map(|(_, event)| evaluate_audit_event(spec, event));
     found.unwrap_or(Evaluation::new(false, ObservedValue::NoAuditEntry))
 }

@@ -70,7 +70,7 @@ impl Run {
                 // The run ended before the expectation's time window began, so nothing violated it. The
                 // verdict reports it as untested.
                 *outcome = ExpectationOutcome::Held(None);
-            } else if self.plan.is_bare
+            } else if self.plan.expects_health
                 && outcome.is_broken()
                 && let Some(id) = subject_of(&expectation.value)
                 && let Some((uid, Some(_))) = observation.outcomes.applied.get(&id)
@@ -78,7 +78,7 @@ impl Run {
             {
                 // An implicit expectation ends when its object has completed or a step deletes it.
                 *outcome = ExpectationOutcome::Held(None);
-            } else if self.plan.is_bare
+            } else if self.plan.expects_health
                 && outcome.is_broken()
                 && let Some((kind, key)) = subject_of(&expectation.value)
                 && let Some(object) = observation.model.get(kind, &key)

@@ -79,7 +79,8 @@ impl Run {
             }
         } else if let (Action::Request(request), _) = step {
             let text =
-                RecordedCommand { sent: &step.0.whom(), typed: step.0.typed_command() }.to_text();
+                RecordedCommand { sent: &step.0.target_text(), typed: step.0.typed_command() }
+                    .to_text();
             let cause = self.record_command(&text, None);
             self.record_partition_attempts();
             self.select_removed_jobs(&request.request(), None);

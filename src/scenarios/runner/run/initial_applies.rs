@@ -24,7 +24,7 @@ impl Run {
     /// its apply returns.
     pub(super) fn run_initial_apply(&mut self, at: SimTime, (number, before): (usize, SimTime)) {
         let plan = self.plan.clone();
-        let end = number.checked_sub(1).and_then(|last| plan.further.get(last));
+        let end = number.checked_sub(1).and_then(|last| plan.apply_starts.get(last));
         let applied = &plan.objects[..end.copied().unwrap_or_default()];
         let world = self.sim.world();
         let can_wait = at.since(before) < WEBHOOK_TIMEOUT;

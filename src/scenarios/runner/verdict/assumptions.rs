@@ -157,7 +157,7 @@ fn custom_kind_assumption(run: &Run) -> Option<Assumption> {
 fn has_external_storage(run: &Run) -> bool {
     const SOURCES: [&str; 3] = ["nfs", "iscsi", "fc"];
     let is_external = |volume: &Value| SOURCES.iter().any(|source| volume.get(source).is_some());
-    let Some(observation) = run.seen().filter(|_| !run.plan().is_bare) else { return false };
+    let Some(observation) = run.seen().filter(|_| !run.plan().expects_health) else { return false };
     let inline =
         observation.model.of::<Pod>().filter_map(|pod| pod.spec.rest.get("volumes")?.as_array());
     inline.flatten().any(is_external)

@@ -90,7 +90,7 @@ fn has_changed_variables(run: &Run, old: &Object) -> bool {
     let current = model.get(old.kind(), &old.key()).filter(|_| has_started_container);
     // A change that was undone is still in its ReplicaSet, and matters to expectations about that time.
     let revisions = model.all(Kind::ReplicaSet).filter(|set| {
-        !run.plan().is_bare
+        !run.plan().expects_health
             && set.meta().controller().is_some_and(|owner| owner.uid == old.meta().uid)
             && dumped(run, &(Kind::ReplicaSet, set.key())).is_none()
     });
@@ -163,7 +163,7 @@ impl Verdict {
             check.traffic.as_ref().is_none_or(|name| name.value == client.as_str())
                 && SimTime::ZERO + check.from.value.0 <= until
         };
-        let is_judged = run.plan().is_bare && run.now().since(until) <= FINAL_PERIOD
+        let is_judged = run.plan().expects_health && run.now().since(until) <= FINAL_PERIOD
             || expectations.iter().any(|expected| is_affected(&expected.value));
         if !is_judged {
             return;

@@ -69,7 +69,7 @@ impl Verdict {
     /// other pass.
     pub(super) fn doubt_changed_policies(&mut self, run: &Run) {
         let changed = changed_policies(run);
-        if run.plan().is_bare {
+        if run.plan().expects_health {
             for policy in &changed {
                 self.add_question("not-in-dump", POLICY_CHANGED, (Kind::NetworkPolicy, policy));
             }

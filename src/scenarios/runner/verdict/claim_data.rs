@@ -248,7 +248,7 @@ impl Verdict {
             }
         }
         // A workload without its data is still ready, so moved data changes the result of no expectation.
-        if run.plan().is_bare {
+        if run.plan().expects_health {
             for (id, finding) in &history.moved_data {
                 self.add_finding("data-moved", id, finding);
             }

@@ -70,7 +70,8 @@ impl Run {
     /// Makes this replay judge restarts by the verdict of `original`, instead of by replays of its own. An
     /// added step excuses no restart of a workload that has failed, because it is meant to end those restarts.
     pub(crate) fn inherit_restarts(&mut self, original: &Run, adds_steps: bool) {
-        let report = (original.is_over() && original.plan().is_bare).then(|| original.report());
+        let report =
+            (original.is_over() && original.plan().expects_health).then(|| original.report());
         let reasons = report.iter().flat_map(|report| &report.verdict.reasons);
         let failed = reasons
             .filter(|_| adds_steps)
@@ -140,7 +141,8 @@ fn replay_restarts(run: &Run, restarted: &[(ObjectId, &Pod)]) -> Vec<ObjectId> {
 
 /// Makes a missed deadline inconclusive if the workload does not fail when guessed pulls take no time.
 pub(super) fn doubt_pull_times(verdict: &mut Verdict, run: &Run) {
-    let Some(observation) = run.seen().filter(|_| run.plan().is_bare && run.is_over()) else {
+    let Some(observation) = run.seen().filter(|_| run.plan().expects_health && run.is_over())
+    else {
         return;
     };
     let failed = |verdict: &Verdict| -> Vec<_> {

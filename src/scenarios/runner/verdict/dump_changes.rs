@@ -43,7 +43,7 @@ pub(super) fn is_judged(run: &Run, id: &WorkloadId) -> bool {
     // A `Fails` caveat affects expectations about the workload, and a `Blocks` caveat those about requests.
     let caveats = [CaveatKind::Fails, CaveatKind::Blocks].map(|kind| Caveat::about(id, "", kind));
     let mut expectations = run.plan().expect.iter();
-    run.plan().is_bare
+    run.plan().expects_health
         || expectations
             .any(|expected| caveats.iter().any(|caveat| caveat.turns(&expected.value, false)))
 }

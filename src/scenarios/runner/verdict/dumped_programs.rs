@@ -17,7 +17,7 @@ use super::untried_manifests::used_configs;
 /// Whether a workload still runs the programs that it runs in the cluster dump, with the same mounts and
 /// ServiceAccount, whose bindings nobody has changed. This counts only in a run without expectations.
 fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
-    let old = dumped(run, workload).filter(|_| run.plan().is_bare);
+    let old = dumped(run, workload).filter(|_| run.plan().expects_health);
     let [old, new] = [old, last_state(run, workload)].map(|object| {
         let spec = object?.pod_spec()?;
         let programs = spec.init_containers.iter().chain(&*spec.containers).map(|container| {

@@ -23,7 +23,6 @@ mod predicates;
 use crate::api::Kind;
 use crate::judge::ExpectationOutcome;
 use crate::kernel::SimTime;
-use crate::observed_value::ObservedValue;
 use crate::predicate_evaluation::signed_leaves;
 use crate::run::Run;
 use crate::scenario::expect::count::Events;
@@ -43,7 +42,7 @@ use predicates::{Period, PredicateInputs, check_reason};
 pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
     // Skip runs of plain manifests. Their expectations are derived from their objects, so they cannot contain
     // a wrong name.
-    let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().is_bare) else {
+    let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().expects_health) else {
         return Vec::new();
     };
     let all = run.plan().expect.iter().zip(outcomes).enumerate();

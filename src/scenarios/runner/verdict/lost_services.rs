@@ -68,7 +68,7 @@ impl Verdict {
     /// inconclusive, and are an assumption of any other pass.
     pub(super) fn doubt_lost_services(&mut self, run: &Run) {
         let lost = lost_services(run);
-        if run.plan().is_bare {
+        if run.plan().expects_health {
             for service in &lost {
                 self.add_question("not-in-dump", SERVICE_LOST, (Kind::Service, service));
             }

@@ -157,7 +157,7 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
             let ProgramFinding::NotSimulated(name, what) = finding else { return None };
             Some(caveat(name, what))
         });
-        let file = run.plan().is_bare.then(|| omitted_file(run, &workload)).flatten();
+        let file = run.plan().expects_health.then(|| omitted_file(run, &workload)).flatten();
         let skipped = skipped.or(file.map(|(name, word)| caveat(name, word)));
         let guessed = findings.iter().find_map(|finding| {
             let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
@@ -170,9 +170,9 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
         let is_expected =
             run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));
         let is_relevant = is_expected
-            || run.plan().is_bare && dumped(run, &workload).is_some()
+            || run.plan().expects_health && dumped(run, &workload).is_some()
             || declared.contains(&workload)
-            || run.plan().is_bare && has_timed_out(run, &workload);
+            || run.plan().expects_health && has_timed_out(run, &workload);
         if is_relevant && (verdict.doubt_failures(run, &workload, &caveat) || is_skipped) {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
         }
@@ -226,13 +226,16 @@ fn script_caveats(
     if !is_interpreter(name) || workload.0 == Kind::Pod {
         let field =
             if has_deadline { "spec.activeDeadlineSeconds" } else { "spec.concurrencyPolicy" };
-        return (None, (is_late && (has_deadline || run.plan().is_bare)).then(|| caveat(field)));
+        return (
+            None,
+            (is_late && (has_deadline || run.plan().expects_health)).then(|| caveat(field)),
+        );
     }
     let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
     let expects_failures = fields.find(|field| !spec[field].is_null());
     (
         expects_failures.map(|field| caveat(&format!("spec.{field}"))),
-        (has_deadline || is_late || !run.plan().is_bare)
+        (has_deadline || is_late || !run.plan().expects_health)
             .then(|| caveat("spec.containers[].command")),
     )
 }
@@ -246,7 +249,7 @@ fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
         return Some(build_ready_expectation(&(*kind, key.clone())));
     }
     if let VerdictCause::Host(HostFailure::Client { name, .. }) = cause {
-        return run.plan().by_hand.is_none().then(|| build_requests_expectation(name));
+        return run.plan().manual_deployment.is_none().then(|| build_requests_expectation(name));
     }
     let VerdictCause::Expectation(number) = cause else { return None };
     Some(run.plan().expect.get(*number)?.value.clone())
@@ -284,10 +287,10 @@ impl Verdict {
         workload: &WorkloadId,
         caveat: &Caveat,
     ) -> bool {
-        let is_bare = run.plan().is_bare;
+        let expects_health = run.plan().expects_health;
         let is_own = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
-                && (!is_bare || subject_of_cause(run, cause).as_ref() == Some(workload))
+                && (!expects_health || subject_of_cause(run, cause).as_ref() == Some(workload))
         };
         let has_own =
             self.reasons.iter().map(|reason| &reason.cause).chain(&self.ignored).any(is_own);
@@ -298,11 +301,11 @@ impl Verdict {
                 caveat.turns(&expected, true)
                     && subject_of(&expected).is_none_or(|other| {
                         !WORKLOAD_KINDS.contains(&other.0)
-                            && (!is_bare || depends_on(run, &other, workload))
+                            && (!expects_health || depends_on(run, &other, workload))
                     })
             })
         };
-        self.doubt(|cause| is_own(cause) || (has_own || !is_bare) && is_dependent(cause))
+        self.doubt(|cause| is_own(cause) || (has_own || !expects_health) && is_dependent(cause))
     }
 
     pub(super) fn doubt(&mut self, is_affected: impl Fn(&VerdictCause) -> bool) -> bool {

@@ -29,16 +29,16 @@ pub(super) struct CaveatSelector<'p> {
 impl<'p> CaveatSelector<'p> {
     pub(super) fn new(plan: &'p Plan) -> Self {
         let decides = |number: &usize| {
-            let caveat = &plan.doubts[*number];
-            !plan.is_bare || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
+            let caveat = &plan.caveats[*number];
+            !plan.expects_health || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
         };
-        let deciding = (0..plan.doubts.len()).filter(decides).collect();
+        let deciding = (0..plan.caveats.len()).filter(decides).collect();
         CaveatSelector { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
     }
 
     /// Drops each caveat (a warning about unsimulated behavior) whose situation did not arise in `run`.
     pub(super) fn restricted_to(mut self, run: &Run) -> Self {
-        self.deciding.retain(|number| preconditions::is_met(&self.plan.doubts[*number], run));
+        self.deciding.retain(|number| preconditions::is_met(&self.plan.caveats[*number], run));
         self
     }
 
@@ -49,14 +49,14 @@ impl<'p> CaveatSelector<'p> {
         is_broken: bool,
     ) -> VerdictStatus {
         // An object that may still be created cannot affect a passing implicit expectation.
-        if self.plan.is_bare && !is_broken {
+        if self.plan.expects_health && !is_broken {
             return VerdictStatus::Passed;
         }
         if self.is_inconclusive(expected, is_broken) {
             return VerdictStatus::Inconclusive;
         }
         if let Some((_, key)) =
-            expectation_subject::subject_of(expected).filter(|_| self.plan.is_bare)
+            expectation_subject::subject_of(expected).filter(|_| self.plan.expects_health)
         {
             self.failed.entry(key).or_default().push(expected);
         }
@@ -76,7 +76,7 @@ impl<'p> CaveatSelector<'p> {
     pub(super) fn may_block(&mut self, expected: &Expectation) -> bool {
         let blocks =
             |caveat: &Caveat| caveat.turn == CaveatKind::Blocks && caveat.turns(expected, true);
-        let found = self.plan.doubts.iter().position(blocks);
+        let found = self.plan.caveats.iter().position(blocks);
         self.relevant.extend(found);
         found.is_some()
     }
@@ -84,7 +84,7 @@ impl<'p> CaveatSelector<'p> {
     fn is_inconclusive(&mut self, expected: &Expectation, is_broken: bool) -> bool {
         let mut is_open = false;
         for number in &self.deciding {
-            let caveat = &self.plan.doubts[*number];
+            let caveat = &self.plan.caveats[*number];
             if caveat.turns(expected, is_broken) {
                 self.relevant.insert(*number);
                 let is_accepted = object_of_caveat(caveat)
@@ -107,14 +107,14 @@ impl<'p> CaveatSelector<'p> {
             })
         };
         let counts = |(number, caveat): &(usize, &Caveat)| {
-            let is_general = self.plan.is_bare
+            let is_general = self.plan.expects_health
                 && ![CaveatKind::Brings, CaveatKind::Blocks].contains(&caveat.turn);
             (is_general || self.relevant.contains(number))
                 && !is_irrelevant(caveat)
                 && !preconditions::is_superseded(caveat, run)
         };
         let mut reported = OrderedSet::new();
-        let all = self.plan.doubts.iter().enumerate().filter(counts).map(|(_, caveat)| caveat);
+        let all = self.plan.caveats.iter().enumerate().filter(counts).map(|(_, caveat)| caveat);
         all.filter(|caveat| reported.insert((&caveat.object, &caveat.field, caveat.turn))).collect()
     }
 
@@ -156,12 +156,12 @@ impl<'s> CreatedObjects<'s> {
 /// Finds a caveat that makes even a successful run inconclusive. Can be called before the run ends.
 #[doc(hidden)]
 pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
-    plan.doubts
+    plan.caveats
         .iter()
         .filter(|caveat| caveat.turn != CaveatKind::Brings && !caveat.is_about_image_pull())
         .filter(|caveat| !caveat.is_prediction())
         .find(|caveat| {
-            plan.is_bare && caveat.turn != CaveatKind::Blocks
+            plan.expects_health && caveat.turn != CaveatKind::Blocks
                 || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
         })
 }

@@ -19,7 +19,7 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
     if caveats.is_empty() || verdict.caveats().any(|caveat| caveat.turn == CaveatKind::Answers) {
         return;
     }
-    for reason in verdict.reasons.iter_mut().filter(|_| !run.plan().is_bare) {
+    for reason in verdict.reasons.iter_mut().filter(|_| !run.plan().expects_health) {
         if let VerdictCause::Expectation(_) = reason.cause {
             reason.status = VerdictStatus::Inconclusive;
         }

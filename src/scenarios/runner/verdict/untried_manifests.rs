@@ -66,7 +66,7 @@ fn has_started_before(pod: &Pod, time: SimTime) -> bool {
 /// starts from a cluster dump, also lists the applied ConfigMaps that nothing uses.
 pub(super) fn unloaded_config_assumption(run: &Run) -> Option<Assumption> {
     let (observation, has_dump) = (run.seen()?, run.plan().cluster.snapshot.is_some());
-    if !has_dump && !run.plan().is_bare {
+    if !has_dump && !run.plan().expects_health {
         return None;
     }
     let (model, changes) = (&observation.model, content_changes(observation));

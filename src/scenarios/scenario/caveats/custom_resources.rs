@@ -76,7 +76,7 @@ pub(crate) fn custom_resource_caveats(plan: &Plan) -> Vec<Caveat> {
     // If there is a dump and the scenario has expectations, `dump_controllers` already reports the node
     // autoscaler.
     let pool = active.iter().find(|resource| resource.effect == CustomResourceEffect::CreatesNodes);
-    let pool = pool.filter(|_| plan.is_bare || plan.cluster.snapshot.is_none());
+    let pool = pool.filter(|_| plan.expects_health || plan.cluster.snapshot.is_none());
     for workload in applied().filter(|object| object.pod_spec().is_some()) {
         let sources = objects.config_sources(workload, &active);
         for (source, field) in sources.into_iter().chain(pool.map(|pool| (pool.object, NODES))) {

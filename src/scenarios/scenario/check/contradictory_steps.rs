@@ -48,7 +48,7 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
         let (span, word) = (step.action.span, step.action.value.word());
         match step.action.value.effect() {
             StepEffect::Once => {}
-            StepEffect::Begins { what, whom: target, lasting: duration } => {
+            StepEffect::Begins { what, target, lasting: duration } => {
                 let key = (what, target);
                 let runs = |old: &OpenFault| old.ends.is_none_or(|end| end > now);
                 let is_drain = matches!(step.action.value, Action::Drain(_));
@@ -70,7 +70,7 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                 let is_cordon = matches!(step.action.value, Action::Cordon(_));
                 active.insert(key, OpenFault { span, ends, is_cordon });
             }
-            StepEffect::Ends { what, whom: target } => {
+            StepEffect::Ends { what, target } => {
                 let matches =
                     |key: &(&str, String)| key.0 == what && (target.is_empty() || key.1 == target);
                 let hit = active

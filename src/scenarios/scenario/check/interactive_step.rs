@@ -37,7 +37,7 @@ impl NameInventory {
             traffic: now.plan.traffic.iter().map(|client| client.name.value.clone()).collect(),
             faults: names.faults,
             snapshots: names.snapshots,
-            without_kubernetes: now.plan.by_hand.is_some(),
+            without_kubernetes: now.plan.manual_deployment.is_some(),
             live: true,
             ..NameInventory::default()
         };

@@ -147,7 +147,7 @@ impl ScenarioChecker<'_> {
     }
 
     /// Reports an error unless audit logging is enabled.
-    pub fn trail(&mut self) {
+    pub fn require_audit_log(&mut self) {
         if !self.inventory.is_audited {
             let location = self.location(self.current_span);
             self.push_diagnostic(Diagnostic::error(&component_flags::NO_AUDIT_LOG, location));

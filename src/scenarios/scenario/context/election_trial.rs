@@ -32,7 +32,7 @@ impl StepContext<'_> {
             }
             Some((leader, term)) if !is_busy => {
                 self.report_fault(
-                    &ElectionTrial::TOLD[0],
+                    &ElectionTrial::DESCRIPTIONS[0],
                     self.describe_slots(&[leader]),
                     &[leader],
                 );

@@ -347,7 +347,7 @@ impl Predicate {
             Predicate::Event(filter) => filter.check(check),
             Predicate::Audited(filter) => {
                 filter.of.iter().for_each(|reference| check.object(reference));
-                check.trail();
+                check.require_audit_log();
             }
             Predicate::Data(data) => check.pod_owner(&data.of),
             Predicate::Field(field) => {

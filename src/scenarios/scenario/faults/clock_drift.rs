@@ -40,7 +40,7 @@ pub struct ClockDrift {
 
 impl StepAction for ClockDrift {
     const NAME: LocalizedText = LocalizedText { tr: "saat kayması", en: "clock drift" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "clock_drift",
             effect: FaultEffect::Harms,
@@ -75,10 +75,11 @@ impl StepAction for ClockDrift {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let (faster, slower) = (self.faster.0, self.slower.0);
         let speed = format!("{}x", Ratio(1_000_000 + faster - slower));
-        let slots = cx.report_member_fault(&Self::TOLD[0], Some(&self.target.value), &speed);
+        let slots =
+            cx.report_member_fault(&Self::DESCRIPTIONS[0], Some(&self.target.value), &speed);
         let undo = MemberFault::ClockDrift { faster: 0, slower: 0 };
         let name = self.name.as_ref().map(|name| name.value.as_str());
         cx.start_member_fault(

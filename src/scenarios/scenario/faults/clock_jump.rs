@@ -38,7 +38,7 @@ pub struct ClockJump {
 
 impl StepAction for ClockJump {
     const NAME: LocalizedText = LocalizedText { tr: "saat sıçraması", en: "clock jump" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "clock_jump",
             effect: FaultEffect::Harms,
@@ -73,13 +73,14 @@ impl StepAction for ClockJump {
         }
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.target.value.to_string()
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let Self { by, back, monotonic, .. } = *self;
-        let description = &Self::TOLD[usize::from(monotonic) + usize::from(monotonic && back)];
+        let description =
+            &Self::DESCRIPTIONS[usize::from(monotonic) + usize::from(monotonic && back)];
         let detail = format!("{}{by}", if back { '-' } else { '+' });
         for slot in cx.report_member_fault(description, Some(&self.target.value), &detail) {
             cx.inject_member_fault(slot, MemberFault::ClockJump { by: by.0, back, monotonic });

@@ -39,7 +39,7 @@ pub struct ContainerCrash {
 
 impl StepAction for ContainerCrash {
     const NAME: LocalizedText = LocalizedText { tr: "konteyner çökmesi", en: "container crash" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "container_crash",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -53,13 +53,13 @@ impl StepAction for ContainerCrash {
     }
 
     /// Crashes the containers, or retries later if they are not running yet.
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let pods = cx.pods(&self.of.value, self.pods);
         if pods.is_empty() || !pods.iter().all(|pod| self.is_target_running(pod)) {
             return cx.later(RETRY_INTERVAL, Action::ContainerCrash(self.clone()));
         }
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let event = cx.tell_of_pods(&Self::TOLD[0], self.of.value.to_string(), keys);
+        let event = cx.tell_of_pods(&Self::DESCRIPTIONS[0], self.of.value.to_string(), keys);
         for pod in pods {
             let Some(slot) = cx.runtime_for_fault(&pod) else { continue };
             let container = self.container.as_deref().map(Str::from);

@@ -25,7 +25,7 @@ pub struct CorruptDisk {
 
 impl StepAction for CorruptDisk {
     const NAME: LocalizedText = LocalizedText { tr: "bozuk disk", en: "corrupted disk" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "corrupt_disk",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -40,11 +40,11 @@ impl StepAction for CorruptDisk {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: None }
+        StepEffect::Begins { what: "crash", target: self.target.value.to_string(), lasting: None }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.report_fault_on(&Self::DESCRIPTIONS[0], &self.target.value) {
             cx.crash(slot);
             cx.inject_member_fault(slot, MemberFault::CorruptDisk);
             if cx.world().is_shut_out(slot) {

@@ -27,7 +27,8 @@ pub struct Crash {
 
 impl StepAction for Crash {
     const NAME: LocalizedText = LocalizedText { tr: "çökme", en: "crash" };
-    const TOLD: &'static [FaultDescription] = &[CRASHED, NO_TARGET, OFF_FROM_START, JOINING];
+    const DESCRIPTIONS: &'static [FaultDescription] =
+        &[CRASHED, NO_TARGET, OFF_FROM_START, JOINING];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -39,12 +40,12 @@ impl StepAction for Crash {
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
             what: "crash",
-            whom: self.target.value.to_string(),
+            target: self.target.value.to_string(),
             lasting: self.lasting,
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let processes = cx.report_fault_on(&CRASHED, &self.target.value);
 
         if let FaultTarget::Runtime(_) = self.target.value {

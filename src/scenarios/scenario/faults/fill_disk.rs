@@ -35,7 +35,7 @@ pub struct FillDisk {
 
 impl StepAction for FillDisk {
     const NAME: LocalizedText = LocalizedText { tr: "disk dolması", en: "full disk" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "fill_disk",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -43,17 +43,17 @@ impl StepAction for FillDisk {
             en: "fault: a program fills the disk of its node: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
         let volume = self.volume.as_deref().map(crate::api::Str::from);
         cx.grows(
-            &Self::TOLD[0],
+            &Self::DESCRIPTIONS[0],
             (&self.of.value, self.pods),
             (self.by.0, duration),
             |pod, bytes| RuntimeFault::Fill { pod, volume: volume.clone(), bytes },

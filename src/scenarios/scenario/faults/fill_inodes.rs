@@ -31,7 +31,7 @@ pub struct FillInodes {
 
 impl StepAction for FillInodes {
     const NAME: LocalizedText = LocalizedText { tr: "inode tükenmesi", en: "no inodes left" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "fill_inodes",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -39,16 +39,16 @@ impl StepAction for FillInodes {
             en: "fault: a program creates many small files: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
         cx.grows(
-            &Self::TOLD[0],
+            &Self::DESCRIPTIONS[0],
             (&self.of.value, self.pods),
             (u64::from(self.by), duration),
             |pod, count| RuntimeFault::Behave { pod, change: BehaviorChange::MoreFiles(count) },

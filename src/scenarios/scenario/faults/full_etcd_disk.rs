@@ -26,7 +26,7 @@ pub struct FullEtcdDisk {
 
 impl StepAction for FullEtcdDisk {
     const NAME: LocalizedText = LocalizedText { tr: "dolu etcd diski", en: "full etcd disk" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "full_etcd_disk",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -43,14 +43,14 @@ impl StepAction for FullEtcdDisk {
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
             what: "crash",
-            whom: self.target.value.to_string(),
+            target: self.target.value.to_string(),
             lasting: self.lasting,
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.fail_member_disk(
-            &Self::TOLD[0],
+            &Self::DESCRIPTIONS[0],
             &self.target.value,
             self.lasting,
             MemberFault::FullDisk,

@@ -26,7 +26,7 @@ pub struct Hang {
 
 impl StepAction for Hang {
     const NAME: LocalizedText = LocalizedText { tr: "yanıtsız program", en: "hanging program" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "hang",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -34,7 +34,7 @@ impl StepAction for Hang {
             en: "fault: the program hangs: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
@@ -42,12 +42,12 @@ impl StepAction for Hang {
 
     fn effect(&self) -> StepEffect {
         let target = self.of.value.to_string();
-        StepEffect::Begins { what: "hang", whom: target, lasting: self.lasting }
+        StepEffect::Begins { what: "hang", target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let change = (BehaviorChange::Hang(true), BehaviorChange::Hang(false));
-        cx.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
+        cx.behave(&Self::DESCRIPTIONS[0], (&self.of.value, self.pods), self.lasting, change);
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -21,7 +21,7 @@ pub struct Heal {
 
 impl StepAction for Heal {
     const NAME: LocalizedText = LocalizedText { tr: "ağ onarımı", en: "heal" };
-    const TOLD: &'static [FaultDescription] = &[HEALED];
+    const DESCRIPTIONS: &'static [FaultDescription] = &[HEALED];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -32,10 +32,10 @@ impl StepAction for Heal {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: NETWORK_FAULT_KIND, whom: fault_name(self.name.as_ref()) }
+        StepEffect::Ends { what: NETWORK_FAULT_KIND, target: fault_name(self.name.as_ref()) }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let name = self.name.as_ref().map(|name| name.value.as_str());
         // Describe the fault, because its name is not translated and does not identify what is healed.
         let target = name.map_or("*".to_owned(), |name| cx.describe_named_fault(name));
@@ -68,7 +68,7 @@ pub(super) fn effect_until_healed(
     name: Option<&Spanned<String>>,
     duration: Option<Duration>,
 ) -> StepEffect {
-    StepEffect::Begins { what: NETWORK_FAULT_KIND, whom: fault_name(name), lasting: duration }
+    StepEffect::Begins { what: NETWORK_FAULT_KIND, target: fault_name(name), lasting: duration }
 }
 
 /// Reported when a network fault ends.

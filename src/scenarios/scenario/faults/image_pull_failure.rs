@@ -33,7 +33,7 @@ pub struct ImagePullFailure {
 
 impl StepAction for ImagePullFailure {
     const NAME: LocalizedText = LocalizedText { tr: "çekilemeyen imaj", en: "image pull failure" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "image_pull_failure",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -53,10 +53,10 @@ impl StepAction for ImagePullFailure {
 
     fn effect(&self) -> StepEffect {
         let target = self.image.value.clone();
-        StepEffect::Begins { what: "image_pull_failure", whom: target, lasting: self.lasting }
+        StepEffect::Begins { what: "image_pull_failure", target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let image = (self.image.value != "*").then(|| Str::from(self.image.value.as_str()));
         let slots: Vec<_> = match &self.node {
             Some(node) => cx.runtime_of(&node.value).into_iter().collect(),
@@ -65,7 +65,7 @@ impl StepAction for ImagePullFailure {
                 world.node_names().filter_map(|name| world.runtime_of(name)).collect()
             }
         };
-        cx.report_fault(&Self::TOLD[0], self.image.value.clone(), &[]);
+        cx.report_fault(&Self::DESCRIPTIONS[0], self.image.value.clone(), &[]);
         for slot in slots {
             let fault = |fails| RuntimeFault::PullFails { image: image.clone(), fails };
             cx.inject_runtime_fault(EventId::NONE, slot, fault(true));

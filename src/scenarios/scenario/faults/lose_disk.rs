@@ -28,7 +28,7 @@ const ALL_MEMBERS: &str = "etcd";
 
 impl StepAction for LoseDisk {
     const NAME: LocalizedText = LocalizedText { tr: "disk kaybı", en: "disk loss" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "lose_disk",
             effect: FaultEffect::Silences,
@@ -49,15 +49,15 @@ impl StepAction for LoseDisk {
 
     fn effect(&self) -> StepEffect {
         let target = self.target.as_ref().map(|target| target.value.to_string());
-        StepEffect::Begins { what: "crash", whom: target.unwrap_or_default(), lasting: None }
+        StepEffect::Begins { what: "crash", target: target.unwrap_or_default(), lasting: None }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let slots = if let Some(target) = &self.target {
-            cx.report_fault_on(&Self::TOLD[0], &target.value)
+            cx.report_fault_on(&Self::DESCRIPTIONS[0], &target.value)
         } else {
             let slots = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
-            cx.report_fault(&Self::TOLD[0], ALL_MEMBERS.to_owned(), &slots);
+            cx.report_fault(&Self::DESCRIPTIONS[0], ALL_MEMBERS.to_owned(), &slots);
             slots
         };
         for slot in slots {

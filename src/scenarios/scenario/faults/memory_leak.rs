@@ -31,7 +31,7 @@ pub struct MemoryLeak {
 
 impl StepAction for MemoryLeak {
     const NAME: LocalizedText = LocalizedText { tr: "bellek sızıntısı", en: "memory leak" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "memory_leak",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -39,16 +39,16 @@ impl StepAction for MemoryLeak {
             en: "fault: a program leaks memory: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
         cx.grows(
-            &Self::TOLD[0],
+            &Self::DESCRIPTIONS[0],
             (&self.of.value, self.pods),
             (self.by.0, duration),
             |pod, bytes| RuntimeFault::Behave { pod, change: BehaviorChange::MoreMemory(bytes) },

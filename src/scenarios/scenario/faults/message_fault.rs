@@ -57,7 +57,7 @@ pub struct MessageFault<D> {
 
 impl<D: MessageFaultKind> StepAction for MessageFault<D> {
     const NAME: LocalizedText = D::NAME;
-    const TOLD: &'static [FaultDescription] = &[D::DESCRIPTION];
+    const DESCRIPTIONS: &'static [FaultDescription] = &[D::DESCRIPTION];
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         if let Some(target) = &self.target {
@@ -77,9 +77,9 @@ impl<D: MessageFaultKind> StepAction for MessageFault<D> {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let target = self.target.as_ref().map(|target| &target.value);
-        let slots = cx.report_member_fault(&Self::TOLD[0], target, &self.share.to_string());
+        let slots = cx.report_member_fault(&Self::DESCRIPTIONS[0], target, &self.share.to_string());
         let fault = D::fault(self.share.0, self.delay.map_or(DEFAULT_DELAY, |delay| delay.0));
         let name = self.name.as_ref().map(|name| name.value.as_str());
         cx.start_member_fault(&slots, fault, D::fault(0, Span::ZERO), name, self.lasting);

@@ -27,7 +27,7 @@ pub struct NotReady {
 impl StepAction for NotReady {
     const NAME: LocalizedText =
         LocalizedText { tr: "hazır olmayan program", en: "program not ready" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "not_ready",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -35,7 +35,7 @@ impl StepAction for NotReady {
             en: "fault: the program says it is not ready: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
@@ -43,12 +43,12 @@ impl StepAction for NotReady {
 
     fn effect(&self) -> StepEffect {
         let target = self.of.value.to_string();
-        StepEffect::Begins { what: "not_ready", whom: target, lasting: self.lasting }
+        StepEffect::Begins { what: "not_ready", target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let change = (BehaviorChange::NotReady(true), BehaviorChange::NotReady(false));
-        cx.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
+        cx.behave(&Self::DESCRIPTIONS[0], (&self.of.value, self.pods), self.lasting, change);
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -35,7 +35,7 @@ pub struct OldDisk {
 
 impl StepAction for OldDisk {
     const NAME: LocalizedText = LocalizedText { tr: "eski disk", en: "old disk" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "old_disk",
             effect: FaultEffect::Changes,
@@ -59,16 +59,16 @@ impl StepAction for OldDisk {
         check.is_a_member(&self.target);
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.target.value.to_string()
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.report_fault_on(&Self::DESCRIPTIONS[0], &self.target.value) {
             cx.copy_disk(slot);
             cx.schedule_end(
                 Some(self.after),
-                &Self::TOLD[1],
+                &Self::DESCRIPTIONS[1],
                 FaultEnding::Member(MemberFaultEnding::OldDisk(slot)),
             );
         }

@@ -41,7 +41,7 @@ pub struct Partition {
 
 impl StepAction for Partition {
     const NAME: LocalizedText = LocalizedText { tr: "ağ bölünmesi", en: "partition" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "partition",
         effect: FaultEffect::Cuts,
         text: LocalizedText {
@@ -78,7 +78,7 @@ impl StepAction for Partition {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let mut sides = [&self.a, &self.b].into_iter();
         if sides.any(|side| cx.report_if_unresolved(side.iter().map(|target| &target.value))) {
             return;
@@ -91,7 +91,7 @@ impl StepAction for Partition {
         let slots: Vec<_> = all.flat_map(|target| cx.processes(&target.value)).collect();
         let arrow = if self.one_way { "-/->" } else { "-/-" };
         let between = format!("{} {arrow} {}", join_targets(&self.a), join_targets(&self.b));
-        cx.report_fault(&Self::TOLD[0], between.clone(), &slots);
+        cx.report_fault(&Self::DESCRIPTIONS[0], between.clone(), &slots);
         let name = self.name.as_ref().map(|name| name.value.as_str());
         let cut = cx.cut((&a, &b), !self.one_way, (name, between));
         cx.schedule_end(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));

@@ -27,7 +27,7 @@ pub struct Pause {
 
 impl StepAction for Pause {
     const NAME: LocalizedText = LocalizedText { tr: "dondurma", en: "freeze" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "pause",
         effect: FaultEffect::Silences,
         text: LocalizedText { tr: "arıza: {target} donduruldu", en: "fault: frozen: {target}" },
@@ -43,13 +43,13 @@ impl StepAction for Pause {
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
             what: "pause",
-            whom: self.target.value.to_string(),
+            target: self.target.value.to_string(),
             lasting: self.lasting,
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let slots = cx.report_fault_on(&Self::TOLD[0], &self.target.value);
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        let slots = cx.report_fault_on(&Self::DESCRIPTIONS[0], &self.target.value);
         let is_any_running = slots.iter().any(|slot| cx.state(*slot) == ActorState::Running);
         cx.report_outcome(if is_any_running {
             FaultOutcome::Struck

@@ -32,7 +32,7 @@ pub struct ProcessLeak {
 
 impl StepAction for ProcessLeak {
     const NAME: LocalizedText = LocalizedText { tr: "süreç sızıntısı", en: "process leak" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "process_leak",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -40,16 +40,16 @@ impl StepAction for ProcessLeak {
             en: "fault: a program leaks processes: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
         cx.grows(
-            &Self::TOLD[0],
+            &Self::DESCRIPTIONS[0],
             (&self.of.value, self.pods),
             (u64::from(self.by), duration),
             |pod, count| RuntimeFault::Behave { pod, change: BehaviorChange::MoreProcesses(count) },

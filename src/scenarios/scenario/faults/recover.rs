@@ -23,7 +23,7 @@ pub struct Recover {
 
 impl StepAction for Recover {
     const NAME: LocalizedText = LocalizedText { tr: "yeniden başlama", en: "recovery" };
-    const TOLD: &'static [FaultDescription] = &[RECOVERED, MACHINE_OFF, NOT_STOPPED];
+    const DESCRIPTIONS: &'static [FaultDescription] = &[RECOVERED, MACHINE_OFF, NOT_STOPPED];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -33,10 +33,10 @@ impl StepAction for Recover {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: "crash", whom: self.target.value.to_string() }
+        StepEffect::Ends { what: "crash", target: self.target.value.to_string() }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let slots = cx.processes(&self.target.value);
         if !slots.is_empty() && slots.iter().all(|slot| cx.is_shut_out(*slot)) {
             // `start` reports why the members cannot start.

@@ -20,7 +20,7 @@ pub struct Resume {
 
 impl StepAction for Resume {
     const NAME: LocalizedText = LocalizedText { tr: "donmanın sonu", en: "thaw" };
-    const TOLD: &'static [FaultDescription] = &[RESUMED];
+    const DESCRIPTIONS: &'static [FaultDescription] = &[RESUMED];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -30,10 +30,10 @@ impl StepAction for Resume {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: "pause", whom: self.target.value.to_string() }
+        StepEffect::Ends { what: "pause", target: self.target.value.to_string() }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         for slot in cx.report_fault_on(&RESUMED, &self.target.value) {
             cx.resume(slot);
         }

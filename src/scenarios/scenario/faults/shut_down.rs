@@ -29,7 +29,7 @@ pub struct ShutDown {
 
 impl StepAction for ShutDown {
     const NAME: LocalizedText = LocalizedText { tr: "düğümü kapatma", en: "shutdown" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "shut_down",
             effect: FaultEffect::Changes,
@@ -48,15 +48,15 @@ impl StepAction for ShutDown {
 
     fn effect(&self) -> StepEffect {
         let target = FaultTarget::Node(self.node.clone()).to_string();
-        StepEffect::Begins { what: "crash", whom: target, lasting: self.lasting }
+        StepEffect::Begins { what: "crash", target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let target = FaultTarget::Node(self.node.clone());
         let slots = cx.processes(&target);
-        let event = cx.report_fault(&Self::TOLD[0], target.to_string(), &slots);
+        let event = cx.report_fault(&Self::DESCRIPTIONS[0], target.to_string(), &slots);
         cx.report_stop(&slots);
-        cx.shut_down(&Self::TOLD[1], (&self.node.value, slots), self.lasting, event);
+        cx.shut_down(&Self::DESCRIPTIONS[1], (&self.node.value, slots), self.lasting, event);
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

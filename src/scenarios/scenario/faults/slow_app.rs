@@ -34,7 +34,7 @@ pub struct SlowApp {
 
 impl StepAction for SlowApp {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş program", en: "slow program" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "slow_app",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -42,7 +42,7 @@ impl StepAction for SlowApp {
             en: "fault: the program is slow: {target}",
         },
     }];
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
@@ -50,12 +50,12 @@ impl StepAction for SlowApp {
 
     fn effect(&self) -> StepEffect {
         let target = self.of.value.to_string();
-        StepEffect::Begins { what: "slow_app", whom: target, lasting: self.lasting }
+        StepEffect::Begins { what: "slow_app", target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let change = (BehaviorChange::Slow(self.by.0), BehaviorChange::Slow(Span::ZERO));
-        cx.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
+        cx.behave(&Self::DESCRIPTIONS[0], (&self.of.value, self.pods), self.lasting, change);
     }
 }
 

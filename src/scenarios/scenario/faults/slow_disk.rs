@@ -32,7 +32,7 @@ pub struct SlowDisk {
 
 impl StepAction for SlowDisk {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş disk", en: "slow disk" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "slow_disk",
             effect: FaultEffect::Harms,
@@ -58,11 +58,11 @@ impl StepAction for SlowDisk {
 
     fn effect(&self) -> StepEffect {
         let target = self.target.value.to_string();
-        StepEffect::Begins { what: "slow_disk", whom: target, lasting: self.lasting }
+        StepEffect::Begins { what: "slow_disk", target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.report_fault_on(&Self::DESCRIPTIONS[0], &self.target.value) {
             let Some(ActorRole::Etcd(member)) = cx.world().directory().role(slot) else {
                 cx.report_outcome(FaultOutcome::NoEtcdMember);
                 continue;
@@ -70,7 +70,11 @@ impl StepAction for SlowDisk {
             let before = cx.set_fsync(member, DurationDistribution::Constant(self.fsync.0));
             cx.track_slow_disk(slot);
             if let Some(before) = before {
-                cx.schedule_end(self.lasting, &Self::TOLD[1], FaultEnding::Disk(member, before));
+                cx.schedule_end(
+                    self.lasting,
+                    &Self::DESCRIPTIONS[1],
+                    FaultEnding::Disk(member, before),
+                );
             }
         }
     }

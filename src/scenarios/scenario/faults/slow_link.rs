@@ -49,7 +49,7 @@ pub struct SlowLink {
 
 impl StepAction for SlowLink {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş bağlantı", en: "slow link" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "slow_link",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -79,7 +79,7 @@ impl StepAction for SlowLink {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         if cx.report_if_unresolved([&self.a.value]) || cx.report_if_unresolved([&self.b.value]) {
             return;
         }
@@ -92,7 +92,7 @@ impl StepAction for SlowLink {
             reorder_ppm: self.reorder.0,
         };
         let between = format!("{} ~ {} (+{})", self.a, self.b, self.latency);
-        cx.report_fault(&Self::TOLD[0], between.clone(), &[]);
+        cx.report_fault(&Self::DESCRIPTIONS[0], between.clone(), &[]);
         let name = self.name.as_ref().map(|name| name.value.as_str());
         let cut = cx.slow((&a, &b), extra, (name, between));
         cx.schedule_end(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));

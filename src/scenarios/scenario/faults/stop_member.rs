@@ -26,7 +26,7 @@ pub struct StopMember {
 
 impl StepAction for StopMember {
     const NAME: LocalizedText = LocalizedText { tr: "üyeyi durdurma", en: "member stop" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "stop_member",
             effect: FaultEffect::Changes,
@@ -66,13 +66,13 @@ impl StepAction for StopMember {
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
             what: "crash",
-            whom: self.target.value.to_string(),
+            target: self.target.value.to_string(),
             lasting: self.lasting,
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.report_fault_on(&Self::DESCRIPTIONS[0], &self.target.value) {
             cx.stop_member(slot);
             cx.schedule_end(
                 self.lasting,

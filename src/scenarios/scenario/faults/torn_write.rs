@@ -26,7 +26,7 @@ pub struct TornWrite {
 
 impl StepAction for TornWrite {
     const NAME: LocalizedText = LocalizedText { tr: "yarım kalan yazma", en: "torn write" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "torn_write",
             effect: FaultEffect::Harms,
@@ -61,14 +61,14 @@ impl StepAction for TornWrite {
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
             what: "crash",
-            whom: self.target.value.to_string(),
+            target: self.target.value.to_string(),
             lasting: self.lasting,
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.fail_member_disk(
-            &Self::TOLD[0],
+            &Self::DESCRIPTIONS[0],
             &self.target.value,
             self.lasting,
             MemberFault::TornWrite,

@@ -162,12 +162,12 @@ impl ScenarioLoader<'_> {
         plan.remove_ignored_expectations();
         if let Some((dump, names)) = self.dump.take() {
             plan.cluster.start_from_dump(&dump, names);
-            plan.doubts.extend(unreadable_dump_objects::skipped_object_caveats(&self.diagnostics));
-            if !plan.is_bare {
-                plan.doubts.extend(dump_controllers::find_dump_caveats(&plan));
+            plan.caveats.extend(unreadable_dump_objects::skipped_object_caveats(&self.diagnostics));
+            if !plan.expects_health {
+                plan.caveats.extend(dump_controllers::find_dump_caveats(&plan));
             }
         }
-        plan.doubts.extend(custom_resources::custom_resource_caveats(&plan));
+        plan.caveats.extend(custom_resources::custom_resource_caveats(&plan));
         plan
     }
 }

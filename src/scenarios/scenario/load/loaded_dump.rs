@@ -67,7 +67,7 @@ impl LoadedDump {
         let manifest_values = self.manifest_values.clone();
         let mut loader = ScenarioLoader { dump, manifest_values, ..ScenarioLoader::new(sources) };
         let mut plan = loader.load_scenario(name, &[], flags);
-        plan.iter_mut().for_each(|plan| plan.doubts.extend(self.caveats.iter().cloned()));
+        plan.iter_mut().for_each(|plan| plan.caveats.extend(self.caveats.iter().cloned()));
         loader.finish(plan)
     }
 

@@ -23,7 +23,7 @@ impl StepAction for ApplyManifest {
 
     fn check(&self, _: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.types(KubectlCommand::Apply(cx.objects_to_apply()));
     }
 }

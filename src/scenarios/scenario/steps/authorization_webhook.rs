@@ -21,7 +21,7 @@ pub struct AuthorizationWebhook {
 impl StepAction for AuthorizationWebhook {
     const NAME: LocalizedText =
         LocalizedText { tr: "yetki webhook'u", en: "authorization webhook" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "authorization_webhook",
             effect: FaultEffect::Changes,
@@ -42,10 +42,10 @@ impl StepAction for AuthorizationWebhook {
 
     fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         match self.latency {
-            Some(latency) => cx.report_fault(&Self::TOLD[0], latency.to_string(), &[]),
-            None => cx.report_fault(&Self::TOLD[1], "connection refused".to_owned(), &[]),
+            Some(latency) => cx.report_fault(&Self::DESCRIPTIONS[0], latency.to_string(), &[]),
+            None => cx.report_fault(&Self::DESCRIPTIONS[1], "connection refused".to_owned(), &[]),
         };
         cx.set_authorizer(self.latency.map(|latency| latency.0));
     }

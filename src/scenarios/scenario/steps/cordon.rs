@@ -18,17 +18,17 @@ pub struct Cordon {
 
 impl StepAction for Cordon {
     const NAME: LocalizedText = LocalizedText { tr: "yerleşime kapatma", en: "cordon" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
+        StepEffect::Begins { what: "cordon", target: self.node.value.clone(), lasting: None }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let node = self.node.value.as_str().into();
         cx.types(KubectlCommand::Cordon { node, unschedulable: true });
     }

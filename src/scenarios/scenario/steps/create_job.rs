@@ -19,13 +19,13 @@ pub struct CreateJob {
 
 impl StepAction for CreateJob {
     const NAME: LocalizedText = LocalizedText { tr: "işi elle başlatma", en: "create job" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.object(&self.from);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.type_for_each(&self.from.value, |_, key| KubectlCommand::CreateJob { from: key });
     }
 

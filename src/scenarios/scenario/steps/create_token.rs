@@ -31,9 +31,9 @@ pub struct CreateToken {
 
 impl StepAction for CreateToken {
     const NAME: LocalizedText = LocalizedText { tr: "jeton alma", en: "create token" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -41,7 +41,7 @@ impl StepAction for CreateToken {
         check.service_account(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.of.value;
         let request = TokenRequest {
             audiences: self.audience.iter().map(|audience| audience.as_str().into()).collect(),

@@ -23,9 +23,9 @@ pub struct Delete {
 
 impl StepAction for Delete {
     const NAME: LocalizedText = LocalizedText { tr: "silme", en: "delete" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -33,7 +33,7 @@ impl StepAction for Delete {
         check.object(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let grace = self.grace.map(|grace| i64::try_from(grace.0.as_secs()).unwrap_or(i64::MAX));
         cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::Delete {
             kind,

@@ -44,17 +44,17 @@ const fn default_true() -> bool {
 
 impl StepAction for DrainNode {
     const NAME: LocalizedText = LocalizedText { tr: "boşaltma", en: "drain" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
+        StepEffect::Begins { what: "cordon", target: self.node.value.clone(), lasting: None }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let grace = self.grace.map(|grace| i64::try_from(grace.0.as_secs()).unwrap_or(i64::MAX));
         let flags = DrainFlags {
             ignore_daemonsets: self.ignore_daemonsets,

@@ -37,7 +37,7 @@ pub(crate) const TRIAL_OVER: FaultDescription = FaultDescription {
 
 impl StepAction for ElectionTrial {
     const NAME: LocalizedText = LocalizedText { tr: "seçim denemesi", en: "election trial" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "election_trial",
             effect: FaultEffect::Changes,
@@ -59,7 +59,7 @@ impl StepAction for ElectionTrial {
 
     fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.advance_trial(*self, None);
     }
 }

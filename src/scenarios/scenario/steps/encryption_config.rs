@@ -61,7 +61,7 @@ impl Provider {
 
 impl StepAction for EncryptionConfig {
     const NAME: LocalizedText = LocalizedText { tr: "şifreleme ayarı", en: "encryption" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "encryption_config",
             effect: FaultEffect::Changes,
@@ -84,7 +84,7 @@ impl StepAction for EncryptionConfig {
         self.resources.iter().for_each(|resource| check.resource(resource));
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let resources = self.resources.iter().map(|resource| resource.value.clone()).collect();
         let providers: Vec<Str> = self.providers.iter().map(Provider::prefix).collect();
         let names = self.resources.iter().map(|resource| resource.value.as_str());
@@ -94,9 +94,9 @@ impl StepAction for EncryptionConfig {
             format!("{}: {}", names.collect::<Vec<_>>().join(" "), provider_names.join(", "));
         let encryption =
             EncryptionConfiguration::new(vec![EncryptionRule { resources, providers }]);
-        if let Err(missing) = cx.encrypt(&Self::TOLD[0], target, &encryption) {
+        if let Err(missing) = cx.encrypt(&Self::DESCRIPTIONS[0], target, &encryption) {
             let missing: Vec<&str> = missing.iter().map(|prefix| provider_name(prefix)).collect();
-            cx.report_fault(&Self::TOLD[1], missing.join(", "), &[]);
+            cx.report_fault(&Self::DESCRIPTIONS[1], missing.join(", "), &[]);
         }
     }
 }

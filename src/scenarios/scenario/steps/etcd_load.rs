@@ -87,7 +87,7 @@ impl Mix {
 
 impl StepAction for EtcdLoad {
     const NAME: LocalizedText = LocalizedText { tr: "etcd yükü", en: "etcd load" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "etcd_load",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -96,7 +96,7 @@ impl StepAction for EtcdLoad {
         },
     }];
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.duration.to_string()
     }
 
@@ -127,7 +127,7 @@ impl StepAction for EtcdLoad {
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let count = |value: &Option<Spanned<u32>>, default| {
             value.as_ref().map_or(default, |count| count.value)
         };
@@ -143,7 +143,7 @@ impl StepAction for EtcdLoad {
             mix: self.mix.as_ref().map_or(DEFAULT_MIX, |mix| mix.value).weights(),
         };
         if !load.members.is_empty() {
-            let event = cx.report_fault(&Self::TOLD[0], self.whom(), &[]);
+            let event = cx.report_fault(&Self::DESCRIPTIONS[0], self.target_text(), &[]);
             cx.start_etcd_load(event, load);
         }
     }

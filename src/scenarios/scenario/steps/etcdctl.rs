@@ -51,7 +51,7 @@ fn listed_members(cx: &StepContext<'_>, members: Vec<Slot>) -> Vec<Slot> {
 
 impl StepAction for RunEtcdctl {
     const NAME: LocalizedText = LocalizedText { tr: "etcdctl", en: "etcdctl" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         // The etcd member reports this event itself when it learns that `member remove` has removed it.
         FaultDescription {
             name: "member_removed",
@@ -68,11 +68,11 @@ impl StepAction for RunEtcdctl {
         check.etcdctl(&self.command);
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.command.value.clone()
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let Ok(etcdctl_commands::EtcdctlCommandLine { text, endpoints, request }) =
             self.command.value.parse()
         else {

@@ -28,9 +28,9 @@ pub struct FloodApiServer {
 
 impl StepAction for FloodApiServer {
     const NAME: LocalizedText = LocalizedText { tr: "istek yağmuru", en: "flood" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.by.value.to_string()
     }
 
@@ -42,7 +42,7 @@ impl StepAction for FloodApiServer {
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.by.value;
         cx.types(KubectlCommand::Flood(kubectl_messages::ListFlood {
             user: format!("system:serviceaccount:{namespace}:{name}").into(),

@@ -99,10 +99,10 @@ impl StepAction for RunKubectl {
         }
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.command.value.clone()
     }
 
     // The scenario runner executes this step, because this crate cannot depend on the REST layer.
-    fn carry_out(&self, _: &mut StepContext<'_>) {}
+    fn execute(&self, _: &mut StepContext<'_>) {}
 }

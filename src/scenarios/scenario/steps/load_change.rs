@@ -21,7 +21,7 @@ pub struct LoadChange {
 
 impl StepAction for LoadChange {
     const NAME: LocalizedText = LocalizedText { tr: "yük değişimi", en: "load change" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "load_change",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -32,7 +32,7 @@ impl StepAction for LoadChange {
 
     const ON_PLAIN_MACHINES: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.traffic.value.clone()
     }
 
@@ -41,8 +41,8 @@ impl StepAction for LoadChange {
         check.rate(&self.rate);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let event = cx.report_fault(&Self::TOLD[0], self.traffic.value.clone(), &[]);
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        let event = cx.report_fault(&Self::DESCRIPTIONS[0], self.traffic.value.clone(), &[]);
         cx.set_rate(event, &self.traffic.value, self.rate.value.curve(false));
     }
 }

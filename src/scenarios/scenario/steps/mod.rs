@@ -74,7 +74,7 @@ macro_rules! actions {
             const NAMES: &[LocalizedText] = &[$(<$fault_type>::NAME,)+ $(<$step_type>::NAME),+];
 
             /// The event descriptions, in the same order.
-            const EVENTS: &[&[FaultDescription]] = &[$(<$fault_type>::TOLD,)+ $(<$step_type>::TOLD),+];
+            const EVENTS: &[&[FaultDescription]] = &[$(<$fault_type>::DESCRIPTIONS,)+ $(<$step_type>::DESCRIPTIONS),+];
 
             /// The random generator of every fault.
             pub const FAULTS: &[FaultGenerator] =
@@ -106,18 +106,18 @@ macro_rules! actions {
             }
 
             /// The action's target in scenario syntax; empty if it has none.
-            pub fn whom(&self) -> String {
+            pub fn target_text(&self) -> String {
                 match self {
-                    $(Action::$fault(act) => act.whom(),)+
-                    $(Action::$step(act) => act.whom(),)+
+                    $(Action::$fault(act) => act.target_text(),)+
+                    $(Action::$step(act) => act.target_text(),)+
                 }
             }
 
             /// Whether the action needs existing API objects.
             pub(crate) fn is_of_objects(&self) -> bool {
                 match self {
-                    $(Action::$fault(_) => <$fault_type>::OF_OBJECTS,)+
-                    $(Action::$step(_) => <$step_type>::OF_OBJECTS,)+
+                    $(Action::$fault(_) => <$fault_type>::NEEDS_OBJECTS,)+
+                    $(Action::$step(_) => <$step_type>::NEEDS_OBJECTS,)+
                 }
             }
 
@@ -140,8 +140,8 @@ macro_rules! actions {
             /// Executes the action on a running cluster.
             pub(crate) fn execute(&self, cx: &mut StepContext<'_>) {
                 match self {
-                    $(Action::$fault(act) => act.carry_out(cx),)+
-                    $(Action::$step(act) => act.carry_out(cx),)+
+                    $(Action::$fault(act) => act.execute(cx),)+
+                    $(Action::$step(act) => act.execute(cx),)+
                 }
             }
 
@@ -260,9 +260,9 @@ impl Action {
     pub fn title(&self, lang: Lang) -> String {
         match self.typed_command() {
             Some(command) => command.to_owned(),
-            None => {
-                format!("{} {}", action_label(self.word(), lang), self.whom()).trim_end().to_owned()
-            }
+            None => format!("{} {}", action_label(self.word(), lang), self.target_text())
+                .trim_end()
+                .to_owned(),
         }
     }
 }

@@ -19,9 +19,9 @@ pub struct PauseRollout {
 
 impl StepAction for PauseRollout {
     const NAME: LocalizedText = LocalizedText { tr: "güncelleme duraklatma", en: "rollout pause" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -29,7 +29,7 @@ impl StepAction for PauseRollout {
         check.deployment(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
             deployment,
             paused: true,

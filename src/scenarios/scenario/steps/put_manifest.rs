@@ -24,7 +24,7 @@ pub struct PutManifest {
 
 impl StepAction for PutManifest {
     const NAME: LocalizedText = LocalizedText { tr: "statik pod", en: "static pod" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "put_manifest",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -33,7 +33,7 @@ impl StepAction for PutManifest {
         },
     }];
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.node.value.clone()
     }
 
@@ -45,9 +45,9 @@ impl StepAction for PutManifest {
         names.folders.insert(self.node.value.clone());
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let (node, objects) = (&self.node.value, cx.objects_to_apply());
-        cx.change_manifests(&Self::TOLD[0], node, |cluster| {
+        cx.change_manifests(&Self::DESCRIPTIONS[0], node, |cluster| {
             let pods = objects.iter().filter_map(Pod::of);
             pods.filter_map(|pod| cluster.put_manifest(node, pod)).last()
         });

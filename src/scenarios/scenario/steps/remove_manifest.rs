@@ -25,7 +25,7 @@ pub struct RemoveManifest {
 impl StepAction for RemoveManifest {
     const NAME: LocalizedText =
         LocalizedText { tr: "statik podu kaldırma", en: "static pod removed" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "remove_manifest",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -34,7 +34,7 @@ impl StepAction for RemoveManifest {
         },
     }];
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.node.value.clone()
     }
 
@@ -43,10 +43,12 @@ impl StepAction for RemoveManifest {
         check.object(&self.pod);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.pod.value;
         let pod = ObjectKey::new(namespace.as_str(), name.as_str());
         let node = &self.node.value;
-        cx.change_manifests(&Self::TOLD[0], node, |cluster| cluster.remove_manifest(node, &pod));
+        cx.change_manifests(&Self::DESCRIPTIONS[0], node, |cluster| {
+            cluster.remove_manifest(node, &pod)
+        });
     }
 }

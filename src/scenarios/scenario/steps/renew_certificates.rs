@@ -17,7 +17,7 @@ pub struct RenewCertificates {}
 impl StepAction for RenewCertificates {
     const NAME: LocalizedText =
         LocalizedText { tr: "sertifika yenileme", en: "renew certificates" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "renew_certificates",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -28,8 +28,8 @@ impl StepAction for RenewCertificates {
 
     fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
-        cx.report_fault(&Self::TOLD[0], "all".to_owned(), &[]);
+    fn execute(&self, cx: &mut StepContext<'_>) {
+        cx.report_fault(&Self::DESCRIPTIONS[0], "all".to_owned(), &[]);
         cx.tell_api_servers(ExternalChange::CertificatesRenewed);
     }
 }

@@ -20,17 +20,17 @@ pub struct Replace {
 
 impl StepAction for Replace {
     const NAME: LocalizedText = LocalizedText { tr: "yeniden yazma (replace)", en: "replace" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.object(&self.object);
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.object.value.to_string()
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.type_for_each(&self.object.value, |kind, key| KubectlCommand::Replace { kind, key });
     }
 }

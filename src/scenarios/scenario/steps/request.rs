@@ -155,11 +155,11 @@ impl StepAction for SendRequest {
         }
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         let path = self.path.value.split('?').next().unwrap_or_default();
         format!("{} {path}", self.method.value)
     }
 
     // The scenario runner sends the request, because this crate cannot depend on the REST layer.
-    fn carry_out(&self, _: &mut StepContext<'_>) {}
+    fn execute(&self, _: &mut StepContext<'_>) {}
 }

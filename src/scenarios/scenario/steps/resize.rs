@@ -39,9 +39,9 @@ fn to_resource_list(amounts: &OrderedMap<String, Quantity>) -> ResourceList {
 
 impl StepAction for ResizePod {
     const NAME: LocalizedText = LocalizedText { tr: "kaynak değişikliği", en: "resize" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -52,7 +52,7 @@ impl StepAction for ResizePod {
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let (requests, limits) = (to_resource_list(&self.requests), to_resource_list(&self.limits));
         let selected = self.container.as_ref().map(|name| Str::from(name.value.as_str()));
         let selected = if self.whole_pod { Some(Str::new()) } else { selected };

@@ -19,9 +19,9 @@ pub struct Restart {
 
 impl StepAction for Restart {
     const NAME: LocalizedText = LocalizedText { tr: "podları yenileme", en: "rollout restart" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -29,7 +29,7 @@ impl StepAction for Restart {
         check.rolling(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::RolloutRestart {
             of: (kind, key),
         });

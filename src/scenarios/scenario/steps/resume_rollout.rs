@@ -20,9 +20,9 @@ pub struct ResumeRollout {
 impl StepAction for ResumeRollout {
     const NAME: LocalizedText =
         LocalizedText { tr: "güncellemeyi sürdürme", en: "rollout resume" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -30,7 +30,7 @@ impl StepAction for ResumeRollout {
         check.deployment(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         cx.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
             deployment,
             paused: false,

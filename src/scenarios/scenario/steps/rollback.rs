@@ -22,9 +22,9 @@ pub struct Rollback {
 
 impl StepAction for Rollback {
     const NAME: LocalizedText = LocalizedText { tr: "geri alma", en: "rollback" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -32,7 +32,7 @@ impl StepAction for Rollback {
         check.deployment(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let revision = i64::from(self.revision.unwrap_or(0));
         cx.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutUndo {
             deployment,

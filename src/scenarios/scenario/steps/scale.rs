@@ -22,9 +22,9 @@ pub struct ScaleWorkload {
 
 impl StepAction for ScaleWorkload {
     const NAME: LocalizedText = LocalizedText { tr: "ölçekleme", en: "scale" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -32,7 +32,7 @@ impl StepAction for ScaleWorkload {
         check.scalable(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let replicas = i32::try_from(self.replicas).unwrap_or(i32::MAX);
         cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::Scale { kind, key, replicas });
     }

@@ -25,9 +25,9 @@ pub struct SetImage {
 
 impl StepAction for SetImage {
     const NAME: LocalizedText = LocalizedText { tr: "imaj değişikliği", en: "new image" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.of.value.to_string()
     }
 
@@ -38,7 +38,7 @@ impl StepAction for SetImage {
         }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let container = self.container.as_ref().map(|name| Str::from(name.value.as_str()));
         cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::SetImage {
             of: (kind, key),

@@ -22,7 +22,7 @@ pub struct SetMetric {
 
 impl StepAction for SetMetric {
     const NAME: LocalizedText = LocalizedText { tr: "ölçüm değişimi", en: "metric change" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "set_metric",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -30,15 +30,16 @@ impl StepAction for SetMetric {
         },
     }];
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.name.value.clone()
     }
 
     fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let SetMetric { name, value } = self;
-        let event = cx.report_fault(&Self::TOLD[0], format!("{} = {value}", name.value), &[]);
+        let event =
+            cx.report_fault(&Self::DESCRIPTIONS[0], format!("{} = {value}", name.value), &[]);
         cx.set_metric(event, &name.value, i64::from(*value) * 1000);
     }
 }

@@ -34,7 +34,7 @@ pub struct SnapshotRestore {
 
 impl StepAction for SnapshotRestore {
     const NAME: LocalizedText = LocalizedText { tr: "etcd'yi geri yükleme", en: "etcd restore" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "snapshot_restore",
             effect: FaultEffect::Changes,
@@ -73,26 +73,30 @@ impl StepAction for SnapshotRestore {
         check.snapshot(&self.name);
     }
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.name.value.clone()
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let name = &self.name.value;
         let bump = Revision::from(self.bump_revision);
         match cx.lacks_keys_of(name) {
             None => {
-                cx.report_fault(&Self::TOLD[1], name.clone(), &[]);
+                cx.report_fault(&Self::DESCRIPTIONS[1], name.clone(), &[]);
             }
             Some(missing) if !missing.is_empty() => {
                 let missing: Vec<&str> =
                     missing.iter().map(|prefix| provider_name(prefix)).collect();
-                cx.report_fault(&Self::TOLD[2], format!("{name} ({})", missing.join(", ")), &[]);
+                cx.report_fault(
+                    &Self::DESCRIPTIONS[2],
+                    format!("{name} ({})", missing.join(", ")),
+                    &[],
+                );
             }
             Some(_) => {
-                let (started, total) = cx.restore_snapshot(&Self::TOLD[0], name, bump);
+                let (started, total) = cx.restore_snapshot(&Self::DESCRIPTIONS[0], name, bump);
                 if started * 2 <= total {
-                    cx.report_fault(&Self::TOLD[3], format!("{started}/{total}"), &[]);
+                    cx.report_fault(&Self::DESCRIPTIONS[3], format!("{started}/{total}"), &[]);
                 }
             }
         }

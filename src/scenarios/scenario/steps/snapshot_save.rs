@@ -19,7 +19,7 @@ pub struct SnapshotSave {
 
 impl StepAction for SnapshotSave {
     const NAME: LocalizedText = LocalizedText { tr: "etcd yedeği", en: "etcd backup" };
-    const TOLD: &'static [FaultDescription] = &[
+    const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
             name: "snapshot_save",
             effect: FaultEffect::Changes,
@@ -40,7 +40,7 @@ impl StepAction for SnapshotSave {
 
     fn check(&self, _: &mut ScenarioChecker<'_>) {}
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.name.value.clone()
     }
 
@@ -48,9 +48,9 @@ impl StepAction for SnapshotSave {
         names.snapshots.insert(self.name.value.clone());
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let saved = cx.save_snapshot(&self.name.value);
-        let description = &Self::TOLD[usize::from(!saved)];
+        let description = &Self::DESCRIPTIONS[usize::from(!saved)];
         cx.report_fault(description, self.name.value.clone(), &[]);
     }
 

@@ -14,10 +14,10 @@ pub trait StepAction {
     const NAME: LocalizedText;
 
     /// Descriptions of the step's events. Empty for commands, which are shown as command lines.
-    const TOLD: &'static [FaultDescription] = &[];
+    const DESCRIPTIONS: &'static [FaultDescription] = &[];
 
     /// Whether the step needs existing API objects, such as a registered node or a workload.
-    const OF_OBJECTS: bool = false;
+    const NEEDS_OBJECTS: bool = false;
 
     /// Whether the step applies to machines without Kubernetes.
     const ON_PLAIN_MACHINES: bool = false;
@@ -31,11 +31,9 @@ pub trait StepAction {
     }
 
     /// The target in scenario syntax: `n2`, `deployment/web`, `node("n2")`. Empty if there is none.
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         match self.effect() {
-            StepEffect::Begins { whom: target, .. } | StepEffect::Ends { whom: target, .. } => {
-                target
-            }
+            StepEffect::Begins { target, .. } | StepEffect::Ends { target, .. } => target,
             StepEffect::Once => String::new(),
         }
     }
@@ -44,7 +42,7 @@ pub trait StepAction {
     fn names(&self, _names: &mut DeclaredNames) {}
 
     /// Executes the step on a running cluster.
-    fn carry_out(&self, cx: &mut StepContext<'_>);
+    fn execute(&self, cx: &mut StepContext<'_>);
 
     /// The menu actions that this step provides for the item selected in the dashboard.
     fn offers(_selection: &SelectedTarget) -> Vec<OfferedAction> {
@@ -73,7 +71,7 @@ pub enum StepEffect {
         /// The kind of condition: `crash`, `partition`, ….
         what: &'static str,
         /// The target; empty if it has no name.
-        whom: String,
+        target: String,
         /// The duration, if the condition ends automatically.
         lasting: Option<Duration>,
     },
@@ -82,6 +80,6 @@ pub enum StepEffect {
         /// The kind of condition.
         what: &'static str,
         /// The target; empty means all.
-        whom: String,
+        target: String,
     },
 }

@@ -26,9 +26,9 @@ pub struct TaintNode {
 
 impl StepAction for TaintNode {
     const NAME: LocalizedText = LocalizedText { tr: "leke ekleme", en: "taint" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.node.value.clone()
     }
 
@@ -37,7 +37,7 @@ impl StepAction for TaintNode {
         check.label_key(&self.key);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let taint = Taint {
             key: self.key.value.as_str().into(),
             value: self.value.as_str().into(),

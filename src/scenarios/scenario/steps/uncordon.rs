@@ -18,17 +18,17 @@ pub struct Uncordon {
 
 impl StepAction for Uncordon {
     const NAME: LocalizedText = LocalizedText { tr: "yerleşime açma", en: "uncordon" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: "cordon", whom: self.node.value.clone() }
+        StepEffect::Ends { what: "cordon", target: self.node.value.clone() }
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let node = self.node.value.as_str().into();
         cx.types(KubectlCommand::Cordon { node, unschedulable: false });
     }

@@ -21,9 +21,9 @@ pub struct Untaint {
 
 impl StepAction for Untaint {
     const NAME: LocalizedText = LocalizedText { tr: "leke silme", en: "untaint" };
-    const OF_OBJECTS: bool = true;
+    const NEEDS_OBJECTS: bool = true;
 
-    fn whom(&self) -> String {
+    fn target_text(&self) -> String {
         self.node.value.clone()
     }
 
@@ -32,7 +32,7 @@ impl StepAction for Untaint {
     }
 
     /// Removes every taint with the key, regardless of its effect.
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let found = cx.world().find(Kind::Node, &ObjectKey::new("", self.node.value.as_str()));
         let Some(Object::Node(object)) = found else { return };
         for taint in object.spec.taints.iter().filter(|taint| taint.key == self.key.value) {

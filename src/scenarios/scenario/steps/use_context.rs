@@ -150,7 +150,7 @@ impl StepAction for UseContext {
         StepEffect::Once
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let (user, groups) = (self.user.as_str().into(), self.groups());
         if self.with.is_none() && self.acts_as.is_none() {
             return cx.types(KubectlCommand::UseContext { user, groups });

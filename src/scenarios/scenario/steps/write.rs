@@ -44,7 +44,7 @@ impl WriteFile {
 
 impl StepAction for WriteFile {
     const NAME: LocalizedText = LocalizedText { tr: "dosya yazma", en: "writing a file" };
-    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+    const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
         name: "write",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -57,14 +57,14 @@ impl StepAction for WriteFile {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, cx: &mut StepContext<'_>) {
+    fn execute(&self, cx: &mut StepContext<'_>) {
         let pods = cx.pods(&self.of.value, None);
         if pods.is_empty() || !pods.iter().all(|pod| self.is_container_running(pod)) {
             return cx.later(RETRY_INTERVAL, Action::Write(self.clone()));
         }
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
         let target = format!("{}:{}", self.of.value, self.path);
-        let event = cx.tell_of_pods(&Self::TOLD[0], target, keys);
+        let event = cx.tell_of_pods(&Self::DESCRIPTIONS[0], target, keys);
         for pod in pods {
             let Some(slot) = cx.runtime_of(&pod.spec.node_name) else { continue };
             let write = RuntimeFault::Write {

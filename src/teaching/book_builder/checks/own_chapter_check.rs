@@ -130,7 +130,7 @@ impl ChapterCheck<'_> {
             let loaded = load(&[&file], &Overrides::default(), &EmbeddedSources);
             match &loaded.value {
                 None => self.report(line, render_load_errors(&loaded, self.lang)),
-                Some(plan) if embedded_assets::is_custom(&file) && !plan.is_bare => {
+                Some(plan) if embedded_assets::is_custom(&file) && !plan.expects_health => {
                     self.errors.extend(check_expectations(&file, plan, self.lang));
                 }
                 Some(_) => {}
@@ -275,10 +275,10 @@ fn check_expectations(file: &str, plan: &Plan, lang: Lang) -> Vec<BookError> {
         Err(error) => return vec![BookError::in_file(file, (1, error.to_string()))],
     };
     let (text, mut errors) = (embedded_assets::text(file).unwrap_or_default(), Vec::new());
-    for (number, (expectation, outcome)) in plan.expect.iter().zip(&report.outcomes).enumerate() {
-        let ExpectationOutcome::Broken(_) = outcome else { continue };
+    for (expectation, outcome) in plan.expect.iter().zip(&report.outcomes) {
+        let ExpectationOutcome::Broken(failure) = outcome else { continue };
         let line = text.get(..expectation.span.start).unwrap_or_default().matches('\n').count() + 1;
-        let args = [("why", describe_value(report.verdict.observed_value(number), lang))];
+        let args = [("why", describe_value(&failure.observed, lang))];
         errors.push(BookError::in_file(file, (line, OwnCourseText::Unmet.fill(lang, &args))));
     }
     errors

@@ -72,7 +72,7 @@ pub(super) fn find_message_times(
         let next = until.min(scanned + POLL_INTERVAL);
         run.play_until(next);
         let deliveries =
-            run.seen().into_iter().flat_map(|observation| observation.tape.deliveries());
+            run.seen().into_iter().flat_map(|observation| observation.message_log.deliveries());
         for delivery in
             deliveries.filter(|delivery| delivery.at > scanned && delivery.lost.is_none())
         {

@@ -239,7 +239,7 @@ fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
         };
         format!("<li class=\"{tone}\">{} <i>{state}</i></li>", escape(name))
     };
-    if let Some(manual) = &run.plan().by_hand {
+    if let Some(manual) = &run.plan().manual_deployment {
         let down = host_containers(run, node).down;
         let containers = manual.containers.iter().filter(|container| container.machine == node);
         let state = |name| if down.contains(name) { stopped } else { runs };

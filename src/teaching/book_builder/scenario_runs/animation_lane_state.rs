@@ -133,7 +133,8 @@ fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u6
             && object_name.starts_with(&messages.about)
     };
     let Some(observation) = run.seen() else { return 0 };
-    let recent = observation.tape.deliveries().rev().take_while(|delivery| delivery.at > after);
+    let recent =
+        observation.message_log.deliveries().rev().take_while(|delivery| delivery.at > after);
     recent.filter(is_match).count() as u64
 }
 

@@ -425,8 +425,8 @@ pub(crate) fn load_legacy_answer(
         .iter()
         .filter(|object| !provided.iter().any(|other| has_same_identity(object, other)));
     plan.objects = provided.iter().chain(edited).cloned().collect();
-    plan.further.retain(|index| *index <= plan.objects.len());
-    plan.doubts.clone_from(&old.doubts);
+    plan.apply_starts.retain(|index| *index <= plan.objects.len());
+    plan.caveats.clone_from(&old.caveats);
     if !exercise.keep.contains(&ScenarioPart::Steps) {
         plan.steps.clone_from(&old.steps);
     }

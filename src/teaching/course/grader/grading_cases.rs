@@ -182,8 +182,8 @@ impl GradingRun<'_> {
             )
         };
         // Without expectations, these caveats only qualify a client's losses. They must not affect a mark.
-        let is_bare = plan.is_bare;
-        plan.doubts.retain(|caveat| !is_bare || caveat.turn != CaveatKind::Blocks);
+        let expects_health = plan.expects_health;
+        plan.caveats.retain(|caveat| !expects_health || caveat.turn != CaveatKind::Blocks);
         Ok(plan.with_expectations(self.checks(exercise).into_iter().map(timed)))
     }
 

@@ -25,7 +25,7 @@ fn window_of(second: u64) -> usize {
 /// The lost requests in each window.
 fn losses(run: &Run) -> Vec<u64> {
     let mut windows = vec![0; window_of(run.now().as_secs()) + 1];
-    let seconds = run.seen().into_iter().flat_map(|observation| observation.flow.seconds());
+    let seconds = run.seen().into_iter().flat_map(|observation| observation.request_rate.seconds());
     for (counts, second) in seconds.zip(0..=run.now().as_secs()) {
         windows[window_of(second)] += u64::from(counts.lost);
     }
@@ -59,7 +59,8 @@ pub(crate) fn find_own_outage(exercise: &Exercise, run: &Run) -> Option<u64> {
     let (plan, seed, lost) = (run.plan(), run.sim().seed(), losses(run));
     let steps = journal_steps(plan, exercise.incident.as_ref()?.start_time());
     let second = |step: &usize| plan.steps[*step].at.as_secs();
-    let requests: u64 = run.seen()?.flow.seconds().map(|counts| u64::from(counts.all())).sum();
+    let requests: u64 =
+        run.seen()?.request_rate.seconds().map(|counts| u64::from(counts.all())).sum();
     let threshold = (requests * WINDOW_SECS / run.now().as_secs().max(1)).max(1);
     // The requests of one command arrive within a second.
     let mut suspects: Vec<&[usize]> = steps.chunk_by(|a, b| second(a) == second(b)).collect();

@@ -76,7 +76,7 @@ fn compare_scenarios(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
         screen.write_line(&to_json(&sides, &differing, screen.lang).to_string());
     } else {
         print_table((left, right), screen);
-        let is_manual = [left, right].map(|side| side.prepared.plan.by_hand.is_some());
+        let is_manual = [left, right].map(|side| side.prepared.plan.manual_deployment.is_some());
         print_condition_note(&differing, is_manual[0] != is_manual[1], screen);
         print_limits(left, right, screen);
         print_reasons(&sides, screen);

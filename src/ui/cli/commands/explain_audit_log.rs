@@ -75,7 +75,7 @@ impl AuditLogQuery {
     ) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let entries: Vec<_> =
-            observation.trail.iter().filter(|(_, event)| self.matches(event)).collect();
+            observation.audit_log.iter().filter(|(_, event)| self.matches(event)).collect();
         if as_json {
             entries.iter().for_each(|(at, event)| {
                 screen.write_line(&audit_event_to_json(*at, event).to_string())
@@ -90,7 +90,7 @@ impl AuditLogQuery {
         screen
             .write_line(&screen.styled(&AuditLogText::Title.fill(lang, &args), CliTextStyle::Bold));
         if entries.is_empty() {
-            let reason = if observation.trail.is_empty() {
+            let reason = if observation.audit_log.is_empty() {
                 AuditLogText::NoPolicy
             } else {
                 AuditLogText::Nothing

@@ -59,7 +59,7 @@ impl NetworkQuery {
             }
             NetworkQuery::Request(name) => {
                 let client = Subject::client(run, name).unwrap_or_default();
-                let Some(paths) = observation.ways.of(&client) else {
+                let Some(paths) = observation.request_paths.of(&client) else {
                     return report_unknown_client(name, observation, screen);
                 };
                 let explanation =

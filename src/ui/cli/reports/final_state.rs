@@ -40,7 +40,7 @@ pub(super) fn print_final_state(
         let delivered = number_format::format_count(lang, report.delivered);
         print_row(screen, VerdictText::Delivered.text(lang), &delivered);
     }
-    if plan.by_hand.is_some() {
+    if plan.manual_deployment.is_some() {
         let actions = number_format::format_count(lang, observation.upkeep.actions);
         print_row(screen, ComparisonText::Actions.text(lang), &actions);
         let downtime = number_format::format_span(lang, observation.upkeep.downtime(report.end));
@@ -147,7 +147,7 @@ fn print_requests(observation: &Observation, screen: &mut CliScreen) {
     // A total per Service would hide that one client fails while another succeeds. Behind an ingress
     // controller, it would also split a client's requests between the controller and the backends.
     let is_shared = observation.metrics.clients.len() > observation.metrics.requests.len()
-        || !observation.metrics.ways.is_empty();
+        || !observation.metrics.requests_by_route.is_empty();
     let rows: Vec<_> = if is_shared { by_client.collect() } else { by_service.collect() };
     if !screen.options.verbose && rows.iter().all(|(_, counts)| counts.lost() == 0) {
         let served = rows.iter().map(|(name, counts)| format!("{name} {}", number(counts.served)));

@@ -43,7 +43,8 @@ pub(crate) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliS
         ("nodes", plan.cluster.nodes.len().to_string()),
         ("seed", seed.to_string()),
     ];
-    let setup = if plan.by_hand.is_some() { VerdictText::PlainStage } else { VerdictText::Stage };
+    let setup =
+        if plan.manual_deployment.is_some() { VerdictText::PlainStage } else { VerdictText::Stage };
     let setup = if plan.is_etcd_alone() { EtcdRunMessage::Header.pair() } else { setup.pair() };
     let title = screen.styled(&plan.title, CliTextStyle::Bold);
     let setup = setup.fill(lang, &args);
@@ -115,7 +116,8 @@ pub(crate) fn print_report(
         explanation.iter().for_each(|explanation| print_diagnosis(explanation, screen));
         let causes = replay_causes(run, false, screen);
         // A written expectation may be unmet for another reason than the diagnosed one.
-        let (diagnosed, unmet) = causes.split_at(if run.plan().is_bare { causes.len() } else { 0 });
+        let (diagnosed, unmet) =
+            causes.split_at(if run.plan().expects_health { causes.len() } else { 0 });
         print_causes(diagnosed, screen);
         if explanation.is_some() || !diagnosed.is_empty() {
             let heading = StoryEnding::NotMet.text(screen.lang);
@@ -291,7 +293,7 @@ fn print_status_line(status: VerdictStatus, text: &str, screen: &mut CliScreen) 
 /// With `--verbose`, all are printed.
 fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let mut limiter = LineLimiter::new(run.plan().is_bare && !screen.options.verbose);
+    let mut limiter = LineLimiter::new(run.plan().expects_health && !screen.options.verbose);
     for (number, (expectation, outcome)) in
         run.plan().expect.iter().zip(&report.outcomes).enumerate()
     {
@@ -357,7 +359,9 @@ fn print_assumptions(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     // A scenario defines how its programs behave, so print only the number of these assumptions instead of
     // listing them.
     let is_counted = |assumption: &&Assumption| {
-        is_brief && !run.plan().is_bare && matches!(assumption, Assumption::ProgramsBehave { .. })
+        is_brief
+            && !run.plan().expects_health
+            && matches!(assumption, Assumption::ProgramsBehave { .. })
     };
     let (counted, listed): (Vec<_>, Vec<_>) =
         report.verdict.assumptions.iter().partition(is_counted);

@@ -1,7 +1,6 @@
 //! Tests for the lesson panel.
 
 use super::*;
-use crate::course::chapter;
 use crate::dashboard::effective_keymap::Keymap;
 use crate::runner::MarkKind;
 
@@ -12,7 +11,7 @@ fn make_marker(secs: u64, name: &str) -> TimeMarker {
         kind: MarkKind::Bookmark,
         name,
         alias: String::new(),
-        whom: String::new(),
+        target_text: String::new(),
         note: String::new(),
     }
 }
@@ -29,7 +28,9 @@ fn with_lesson_at(
     predictions: &OrderedMap<String, Span>,
     verify: impl Fn(LessonPanel<'_>),
 ) {
-    let lesson = chapter("14-ariza-gunu").and_then(|loaded| loaded.value).expect("the chapter");
+    let lesson = crate::course::localized_chapter("14-ariza-gunu", Lang::Tr)
+        .and_then(|loaded| loaded.value)
+        .expect("the chapter");
     let plan = crate::scenario::load(
         &["scenarios/node-failure.ron"],
         &crate::scenario::Overrides::default(),

@@ -43,7 +43,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     ];
     // Most calls are Lease renewals, so show only the newest one.
     let mut renewals = 0;
-    let calls = cx.seen.tape.calls().rev().filter(|call| {
+    let calls = cx.seen.message_log.calls().rev().filter(|call| {
         let is_selected = cx.chosen == Some(&Target::Call(call.note.request));
         let is_collapsed = cx.filter.is_empty() && is_lease_renewal(&call.note) && !is_selected;
         renewals += u64::from(is_collapsed);
@@ -159,7 +159,7 @@ fn outcome_text(cx: &ViewContext<'_>, note: &CallNote) -> Text {
 
 /// Shows a call's user, request and stages.
 pub(super) fn call_detail_page(cx: &ViewContext<'_>, id: EventId) -> Page {
-    let Some(call) = cx.seen.tape.call(id) else {
+    let Some(call) = cx.seen.message_log.call(id) else {
         let text = Text::state(Role::Unknown, RequestViewText::Gone.text(cx.lang), cx.ascii);
         return Page { title: Text::default(), blocks: vec![Block::Prose(vec![text])] };
     };
@@ -187,7 +187,7 @@ fn format_call_title(cx: &ViewContext<'_>, note: &CallNote) -> Text {
 
 /// Explains a call's outcome and cause. `None` if the call is no longer recorded.
 pub(super) fn explain_call(cx: &ViewContext<'_>, id: EventId) -> Option<Page> {
-    let note = &cx.seen.tape.call(id)?.note;
+    let note = &cx.seen.message_log.call(id)?.note;
     let mut blocks = vec![Block::Prose(vec![api_call_diagram::summarize_call(cx, note)])];
     let reasons = rejection_details(note).into_iter();
     blocks.push(Block::Pairs(

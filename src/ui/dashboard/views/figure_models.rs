@@ -38,8 +38,8 @@ pub fn election_model(cx: &ViewContext<'_>) -> ElectionPicture {
 /// a figure about a partition of etcd must not turn to the Leases that the partition lets expire.
 #[doc(hidden)]
 pub fn figure_election_model(cx: &ViewContext<'_>) -> ElectionPicture {
-    let scripted = cx.run.plan().steps.iter().map(|step| step.action.value.whom());
-    let typed = cx.run.actions().iter().map(|(_, entry)| entry.action.whom());
+    let scripted = cx.run.plan().steps.iter().map(|step| step.action.value.target_text());
+    let typed = cx.run.actions().iter().map(|(_, entry)| entry.action.target_text());
     let mut targets = scripted.chain(typed);
     if targets.any(|target| target.contains("scheduler") || target.contains("controller")) {
         return election_model(cx);
@@ -57,7 +57,7 @@ fn recent_deliveries<'s>(
     span: Span,
 ) -> impl Iterator<Item = &'s Delivery> + use<'s> {
     let since = cx.run.now().saturating_sub(span);
-    cx.seen.tape.deliveries().rev().take_while(move |delivery| delivery.at >= since)
+    cx.seen.message_log.deliveries().rev().take_while(move |delivery| delivery.at >= since)
 }
 
 /// The messages between etcd members in the last `span`, newest first.
@@ -90,7 +90,7 @@ pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, FlowD
         let user = &call.note.user;
         call.note.denial.is_some() || !user.starts_with("system:") && user != "kubernetes-admin"
     };
-    let call = cx.seen.tape.calls().rev().find(is_user_call)?;
+    let call = cx.seen.message_log.calls().rev().find(is_user_call)?;
     Some((call, api_call_diagram::call_diagram(cx, &call.note)))
 }
 

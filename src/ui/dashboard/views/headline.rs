@@ -82,7 +82,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
         let args = [
             ("property", guarantee.name.value.clone()),
             ("at", number_format::compact_timestamp(lang, found.at)),
-            ("seen", found.seen),
+            ("seen", found.observed.to_string()),
         ];
         (run.now() < found.at + Span::secs(1)).then(|| EtcdRunMessage::Violated.fill(lang, &args))
     })
@@ -153,7 +153,7 @@ fn headline_for_target(cx: &ViewContext<'_>, target: &Target) -> Option<Headline
 }
 
 fn headline_for_message(cx: &ViewContext<'_>, id: EventId) -> Option<Headline> {
-    let delivery = cx.seen.tape.delivery(id)?;
+    let delivery = cx.seen.message_log.delivery(id)?;
     let key = match delivery.lost {
         Some(_) => ViewHeadline::MessageLost,
         None if delivery.is_timer() => ViewHeadline::Timer,
@@ -236,7 +236,9 @@ pub(super) fn headline_for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
         (false, _) => {
             new(ViewHeadline::NotInDesiredState.text(lang), format!("{}.", names.join("; ")))
         }
-        (true, _) if cx.run.plan().by_hand.is_some() => new(ViewHeadline::NoApi.text(lang), ""),
+        (true, _) if cx.run.plan().manual_deployment.is_some() => {
+            new(ViewHeadline::NoApi.text(lang), "")
+        }
         (true, 0) => new(ViewHeadline::NoNodes.text(lang), ""),
         (true, _) if control_plane_outage(cx.run) == Some(ControlPlaneOutage::Writes) => {
             new(ViewHeadline::NotUpdated.text(lang), "")

@@ -81,7 +81,7 @@ fn build_headline(cx: &ViewContext<'_>) -> Headline {
     }
     let (lang, new) = (cx.lang, super::headline::new);
     let tr = |key: ObjectHistoryText| key.text(lang).to_owned();
-    if cx.seen.tape.deliveries().next().is_none() {
+    if cx.seen.message_log.deliveries().next().is_none() {
         return new(tr(ObjectHistoryText::HeadlineEmpty), String::new());
     }
     if !cx.filter.is_empty() {
@@ -101,12 +101,12 @@ fn build_headline(cx: &ViewContext<'_>) -> Headline {
 type DeliveryIndex<'a> = OrderedMap<EventId, &'a Delivery>;
 
 fn index_deliveries<'a>(cx: &ViewContext<'a>) -> DeliveryIndex<'a> {
-    cx.seen.tape.deliveries().map(|delivery| (delivery.id, delivery)).collect()
+    cx.seen.message_log.deliveries().map(|delivery| (delivery.id, delivery)).collect()
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
     let paragraph = |key: MessageViewText| Block::Prose(vec![Text::plain(key.text(cx.lang))]);
-    if cx.seen.tape.deliveries().next().is_none() {
+    if cx.seen.message_log.deliveries().next().is_none() {
         let key = if cx.run.now() == SimTime::ZERO {
             MessageViewText::Nothing
         } else {
@@ -157,7 +157,7 @@ const fn max_lanes(tier: SizeTier) -> usize {
 /// Returns the processes that are most active in the latest messages matching the filter, sorted by slot.
 fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
     let mut counts: OrderedMap<Slot, usize> = OrderedMap::new();
-    let matching = cx.seen.tape.deliveries().rev();
+    let matching = cx.seen.message_log.deliveries().rev();
     let matching = matching.filter(|delivery| !delivery.is_timer() && matches_filter(cx, delivery));
     for delivery in matching.take(MESSAGES_MAX) {
         let weight = if delivery.lost.is_some() { LOST_WEIGHT } else { 1 };
@@ -176,7 +176,7 @@ fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
 /// messages in the same period.
 fn visible_deliveries<'a>(cx: &ViewContext<'a>, lanes: &[Slot]) -> (Vec<&'a Delivery>, usize) {
     let (mut window, mut messages, mut hidden) = (Vec::new(), 0, 0);
-    for delivery in cx.seen.tape.deliveries().rev() {
+    for delivery in cx.seen.message_log.deliveries().rev() {
         if !matches_filter(cx, delivery) {
             continue;
         }
@@ -305,7 +305,7 @@ fn causally_related_deliveries(
     id: EventId,
 ) -> OrderedSet<EventId> {
     let mut forward = OrderedSet::from([id]);
-    for delivery in cx.seen.tape.deliveries() {
+    for delivery in cx.seen.message_log.deliveries() {
         if forward.contains(&delivery.cause) {
             forward.insert(delivery.id);
         }
@@ -336,7 +336,7 @@ pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let heading = |key: MessageViewText| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
     let none = |key: MessageViewText| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
     let mut blocks = vec![Block::Pairs(detail_fields(cx, &by_id, delivery))];
-    if cx.seen.tape.call(id).is_some() {
+    if cx.seen.message_log.call(id).is_some() {
         let text = Text::plain(MessageViewText::ItsCall.text(cx.lang));
         let at = number_format::format_timestamp(cx.lang, delivery.at);
         blocks.push(Block::Chain(vec![ChainLink {

@@ -202,7 +202,7 @@ impl View {
         if plan.is_etcd_alone() && !ETCD_ONLY_VIEWS.contains(&self.id) {
             return Some(EtcdRunMessage::NoView.fill(cx.lang, &args));
         }
-        (self.needs_kubernetes && plan.by_hand.is_some())
+        (self.needs_kubernetes && plan.manual_deployment.is_some())
             .then(|| PictureHeadline::NoKubernetes.fill(cx.lang, &args))
     }
 

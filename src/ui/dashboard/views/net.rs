@@ -86,7 +86,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
             client_table(cx),
         ]);
     }
-    if !cx.seen.metrics.ways.is_empty() {
+    if !cx.seen.metrics.requests_by_route.is_empty() {
         blocks.extend([heading_block(ingress_heading(cx)), ingress_table(cx)]);
     }
     if keys.len() <= EXPANDED_SERVICES_MAX {
@@ -190,7 +190,8 @@ fn count_cell(cx: &ViewContext<'_>, role: Role, count: Option<u64>) -> Text {
 /// Whether the client table is shown first and includes request paths. This happens when there are several
 /// clients, because the diagram cannot show them all.
 fn shows_client_paths(cx: &ViewContext<'_>) -> bool {
-    let mut paths = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
+    let mut paths =
+        cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.request_paths.of(name));
     paths.nth(1).is_some()
 }
 
@@ -240,7 +241,7 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
 
 /// Returns a heading that lists the APIs (Ingress, Gateway API) that routed external requests to Services.
 fn ingress_heading(cx: &ViewContext<'_>) -> &'static str {
-    let mut kinds = cx.seen.metrics.ways.keys().map(|(_, (kind, _), _)| *kind);
+    let mut kinds = cx.seen.metrics.requests_by_route.keys().map(|(_, (kind, _), _)| *kind);
     if kinds.any(|kind| kind == HTTP_ROUTE) { "Ingress, Gateway API" } else { "Ingress" }
 }
 
@@ -255,18 +256,20 @@ fn ingress_table(cx: &ViewContext<'_>) -> Block {
         numeric_column(tr(NetworkViewText::Won), SizeTier::Small, 6),
         numeric_column(tr(NetworkViewText::Lost), SizeTier::Small, 6),
     ];
-    let rows = cx.seen.metrics.ways.iter().map(|((rule, (_, route), service), counts)| {
-        let lost_role = if counts.lost() == 0 { Role::Plain } else { Role::Bad };
-        let rule = if rule.is_empty() { tr(NetworkViewText::EveryOther) } else { rule.as_str() };
-        let cells = vec![
-            Text::new(Role::Strong, rule),
-            Text::plain(display_key(route)),
-            Text::plain(display_key(service)),
-            Text::plain(number_format::format_count(cx.lang, counts.served)),
-            Text::new(lost_role, number_format::format_count(cx.lang, counts.lost())),
-        ];
-        linked_row(Target::Object(Kind::Service, service.clone()), cells)
-    });
+    let rows =
+        cx.seen.metrics.requests_by_route.iter().map(|((rule, (_, route), service), counts)| {
+            let lost_role = if counts.lost() == 0 { Role::Plain } else { Role::Bad };
+            let rule =
+                if rule.is_empty() { tr(NetworkViewText::EveryOther) } else { rule.as_str() };
+            let cells = vec![
+                Text::new(Role::Strong, rule),
+                Text::plain(display_key(route)),
+                Text::plain(display_key(service)),
+                Text::plain(number_format::format_count(cx.lang, counts.served)),
+                Text::new(lost_role, number_format::format_count(cx.lang, counts.lost())),
+            ];
+            linked_row(Target::Object(Kind::Service, service.clone()), cells)
+        });
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
 

@@ -376,7 +376,7 @@ fn describe_leader(
 fn in_flight_messages(cx: &ViewContext<'_>, slots: &[Slot]) -> Vec<ElectionMessage> {
     let now = cx.run.now();
     let mut found: Vec<ElectionMessage> = Vec::new();
-    let arrived = cx.seen.tape.deliveries().next_back().filter(|last| last.at == now);
+    let arrived = cx.seen.message_log.deliveries().next_back().filter(|last| last.at == now);
     found.extend(arrived.and_then(|delivery| to_election_message(delivery, slots, 1_000)));
     if !cx.run.is_large() {
         let mut ahead = cx.run.clone();
@@ -386,11 +386,12 @@ fn in_flight_messages(cx: &ViewContext<'_>, slots: &[Slot]) -> Vec<ElectionMessa
             }
         }
         let observation = ahead.seen();
-        let deliveries = observation.iter().flat_map(|observation| observation.tape.deliveries());
+        let deliveries =
+            observation.iter().flat_map(|observation| observation.message_log.deliveries());
         for delivery in deliveries.filter(|delivery| delivery.at >= now) {
             let Some(mut message) = to_election_message(delivery, slots, 0) else { continue };
             // A message is in flight if a past event sent it and it has not arrived.
-            let history = &cx.seen.tape;
+            let history = &cx.seen.message_log;
             let Some(sent) = history.sent_at(delivery) else { continue };
             if history.delivery(delivery.id).is_none() {
                 message.way = progress_permille(now, sent, delivery.at).min(if message.lost {

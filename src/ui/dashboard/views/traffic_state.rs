@@ -21,7 +21,8 @@ pub(super) const CLIENT_IDLE_TIMEOUT: Span = Span::secs(10);
 
 /// The request that represents a client's current state, or `None` if the client has stopped.
 pub(super) fn current_request<'s>(cx: &ViewContext<'s>, client: &str) -> Option<&'s RequestPath> {
-    let path = client_request_diagram::select_displayed_request(cx, cx.seen.ways.of(client)?)?;
+    let path =
+        client_request_diagram::select_displayed_request(cx, cx.seen.request_paths.of(client)?)?;
     (cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT).then_some(path)
 }
 
@@ -74,7 +75,7 @@ pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
         return new(sentence(first), others.iter().map(sentence).collect::<Vec<_>>().join(" "));
     }
     // Large clusters record only request counts.
-    let recent = cx.seen.flow.sum_of_late(cx.run.now());
+    let recent = cx.seen.request_rate.sum_of_late(cx.run.now());
     let history = match cx.seen.metrics.all_requests() {
         (0, 0) => String::new(),
         (_, 0) => TrafficHeadline::NoneLost.text(lang).to_owned(),

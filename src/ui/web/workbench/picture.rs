@@ -55,13 +55,13 @@ impl Workbench {
         for layer in LayerKind::ALL {
             let (name, is_useful) = match layer {
                 LayerKind::Machines => ("", true),
-                LayerKind::Components => ("components", plan.by_hand.is_none()),
+                LayerKind::Components => ("components", plan.manual_deployment.is_none()),
                 LayerKind::Services => ("services", has(Kind::Service)),
                 LayerKind::Configuration => {
                     ("configuration", has(Kind::ConfigMap) || has(Kind::Secret))
                 }
                 LayerKind::Volumes => ("volumes", has(Kind::PersistentVolumeClaim)),
-                LayerKind::Containers => ("containers", plan.by_hand.is_none()),
+                LayerKind::Containers => ("containers", plan.manual_deployment.is_none()),
             };
             offer("map", name, layer.label().text(cx.lang), is_useful);
         }

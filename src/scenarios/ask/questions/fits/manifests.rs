@@ -56,7 +56,7 @@ impl FitExperiment {
             .map(|(file, _)| file.clone())
             .collect();
         let subjects = plan
-            .doubts
+            .caveats
             .iter()
             .filter(|caveat| caveat.turn != CaveatKind::Brings)
             .map(Caveat::subject);

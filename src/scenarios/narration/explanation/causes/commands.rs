@@ -21,7 +21,7 @@ pub(super) struct Command {
 /// run. The user did not write such a step, and so cannot correct it.
 fn is_generated(run: &Run, step: &NumberedStep) -> bool {
     let planned = run.plan().steps.get(step.number);
-    run.plan().is_bare
+    run.plan().expects_health
         && matches!(step.action, Action::CreateJob(_) | Action::Apply(_))
         && planned.is_some_and(|planned| planned.action.span == Span::default())
 }

@@ -323,7 +323,13 @@ impl Problem {
 
     /// The expectation that failed, unless it is an implicit one.
     pub(super) fn written_expectation<'r>(&self, run: &'r Run) -> Option<&'r Expectation> {
-        Some(&run.plan().expect.get(self.expectation()?).filter(|_| !run.plan().is_bare)?.value)
+        Some(
+            &run.plan()
+                .expect
+                .get(self.expectation()?)
+                .filter(|_| !run.plan().expects_health)?
+                .value,
+        )
     }
 
     /// Whether the problem is a written expectation that waits for something to happen.

@@ -28,14 +28,16 @@ impl NamedPods {
     pub(super) fn new(run: &Run, commands: &[Command]) -> NamedPods {
         let mut targets: Vec<(usize, String)> = Vec::new();
         for command in commands {
-            targets.extend(command.steps.iter().map(|step| (command.number, step.action.whom())));
+            targets.extend(
+                command.steps.iter().map(|step| (command.number, step.action.target_text())),
+            );
         }
         let mut generated: OrderedMap<&str, &ObjectKey> = OrderedMap::new();
         for (_, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
             if let FactKind::Noted(Note::Fault { target, .. }) = &fact.what {
                 // The action of a fault without a duration reports no target, so it is read from the fault's note.
                 let faults = commands.iter().filter(|command| {
-                    command.has_started(fact) && command.steps[0].action.whom().is_empty()
+                    command.has_started(fact) && command.steps[0].action.target_text().is_empty()
                 });
                 targets.extend(faults.map(|step| (step.number, target.to_string())));
             } else if let FactKind::Changed(change) = &fact.what

@@ -135,7 +135,8 @@ impl Causes {
             });
             let text = fact.and_then(|fact| Some(describe_cause(fact, run.seen()?, lang)?.1));
             let action = &step.steps[0].action;
-            let text = text.unwrap_or_else(|| format!("{}({})", action.word(), action.whom()));
+            let text =
+                text.unwrap_or_else(|| format!("{}({})", action.word(), action.target_text()));
             // A step that had to wait for its target is dated by the time at which it struck.
             let start = fact.and_then(|id| run.seen()?.facts.get(id));
             let late = start.filter(|start| step.has_started_late(start));

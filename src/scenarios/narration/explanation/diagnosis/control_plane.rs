@@ -355,7 +355,7 @@ impl Explainer<'_> {
 
     /// A scheduler or controller manager whose certificate was rejected in its latest request.
     fn unauthorized_component(&self) -> Option<Finding> {
-        let mut calls = self.observation.tape.calls().rev().map(|call| &call.note);
+        let mut calls = self.observation.message_log.calls().rev().map(|call| &call.note);
         let newest = calls.find(|note| note.user.starts_with("system:kube-"))?;
         newest.denial.as_ref().filter(|denial| denial.reason == StatusReason::Unauthorized)?;
         let finding = self.denial(|user| newest.user == user)?;
@@ -379,7 +379,7 @@ impl Explainer<'_> {
 
     /// An API server that is over its concurrency limit.
     fn throttling(&self) -> Option<Finding> {
-        let calls = self.observation.tape.calls().rev();
+        let calls = self.observation.message_log.calls().rev();
         let mut recent = calls.take_while(|call| self.now.since(call.at) <= THROTTLE_WINDOW);
         let rejected = recent.find(|call| {
             let status = call.note.refused.as_ref().map(|rejection| rejection.0);

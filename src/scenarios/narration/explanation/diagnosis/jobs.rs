@@ -99,11 +99,11 @@ impl Explainer<'_> {
         reason: Option<Finding>,
         is_starting: bool,
     ) -> (FindingLevel, Option<Finding>) {
-        let (state, is_bare) = (job_state(self.run, job), self.run.plan().is_bare);
+        let (state, expects_health) = (job_state(self.run, job), self.run.plan().expects_health);
         let is_progress = match state {
             JobState::Failed(_) => return (FindingLevel::Problem, reason),
             JobState::Fine if reason.is_none() => return (FindingLevel::Remark, None),
-            JobState::Undecided(_) if reason.is_none() && !is_bare => {
+            JobState::Undecided(_) if reason.is_none() && !expects_health => {
                 return (FindingLevel::Remark, None);
             }
             JobState::Fine => is_starting,
@@ -111,7 +111,7 @@ impl Explainer<'_> {
                 matches!(question, JobQuestion::Queued(_) | JobQuestion::Retrying(_))
             }
         };
-        let reason = if is_progress && is_bare { reason.map(as_progress) } else { reason };
+        let reason = if is_progress && expects_health { reason.map(as_progress) } else { reason };
         (FindingLevel::InProgress, reason)
     }
 

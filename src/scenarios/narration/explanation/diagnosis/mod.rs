@@ -149,7 +149,7 @@ impl Explainer<'_> {
         let control_planes = self.observation.directory.counts().control_planes as usize;
         let expected = self.run.plan().cluster.nodes.len() + control_planes;
         self.now < STARTUP_TIME
-            && self.run.plan().by_hand.is_none()
+            && self.run.plan().manual_deployment.is_none()
             && self.model.of::<Node>().filter(|node| is_ready(node)).count() < expected
     }
 
@@ -217,7 +217,7 @@ impl Explainer<'_> {
 
     fn application_findings(&self) -> impl Iterator<Item = Finding> {
         let kinds = EXAMINED_KINDS.into_iter().filter(|kind| {
-            self.run.plan().by_hand.is_none()
+            self.run.plan().manual_deployment.is_none()
                 && !(self.is_crowded() && matches!(*kind, Kind::Pod | Kind::ReplicaSet))
         });
         let objects = kinds.flat_map(|kind| self.model.all(kind)).filter(|object| {

@@ -266,7 +266,7 @@ impl<'r> Explainer<'r> {
         let fault = machine_fault(self.run, node_name);
         let machine = || fault.map(|fault| self.fault_finding(node_name, fault));
         let Some(node) = self.get::<Node>("", node_name) else {
-            return if self.run.plan().by_hand.is_some() {
+            return if self.run.plan().manual_deployment.is_some() {
                 machine()
             } else {
                 self.booting_machine(node_name).or_else(|| self.deleted_node(&key, fault))

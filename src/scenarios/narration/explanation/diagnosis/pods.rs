@@ -112,7 +112,7 @@ impl Explainer<'_> {
                 .field("spec.nodeName")
                 .because(fault)
                 .because([missing]);
-            return self.run.plan().by_hand.is_none().then_some(finding);
+            return self.run.plan().manual_deployment.is_none().then_some(finding);
         };
         let is_down = matches!(
             machine_fault(self.run, node_name),
@@ -253,7 +253,7 @@ impl Explainer<'_> {
             self.past_restart(pod).is_some()
                 && self.run.report().verdict.reasons.iter().any(|reason| is_again(&reason.cause))
         };
-        let reason = if !self.run.plan().is_bare {
+        let reason = if !self.run.plan().expects_health {
             return None;
         } else if let Some((name, exit)) = crate::runner::exit_before_reboot(self.run, pod) {
             let (container, _) =

@@ -202,8 +202,9 @@ impl<'r> Explainer<'r> {
 
     fn loss_reason(&self, id: FactId, request: &RequestNote) -> Option<Finding> {
         let mut clients = self.run.sim().world().clients().iter().map(|traffic| traffic.client());
-        let client = clients
-            .find(|client| client.name == request.client && self.run.plan().by_hand.is_none())?;
+        let client = clients.find(|client| {
+            client.name == request.client && self.run.plan().manual_deployment.is_none()
+        })?;
         let service = request.told_of();
         let sent = self.time_of(id).saturating_sub(request.took);
         if let Some(denial) = &request.barred {

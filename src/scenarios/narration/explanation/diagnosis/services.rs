@@ -330,7 +330,7 @@ impl Explainer<'_> {
                     &[("ports", &list(service.spec.ports.iter().map(|port| port.port)))],
                 ),
                 // The verdict accepts an idle Service as long as no client needs it.
-                None if self.run.plan().is_bare && service.is_some() => {
+                None if self.run.plan().expects_health && service.is_some() => {
                     self.object_finding(self.model.get(Kind::Service, &backend.service)?)?
                 }
                 None => self.service_problem(&backend.service)?,

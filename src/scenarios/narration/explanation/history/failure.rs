@@ -62,7 +62,7 @@ impl Explainer<'_> {
         // The implicit expectations of plain manifests apply to the final state, which is described anyway.
         let reason = failures_to_diagnose(self.run, &report).find(|reason| {
             matches!(reason.cause, VerdictCause::Command(_))
-                || !plan.is_bare && matches!(reason.cause, VerdictCause::Expectation(_))
+                || !plan.expects_health && matches!(reason.cause, VerdictCause::Expectation(_))
         });
         let Some(reason) = reason else { return self.removed_objects(&report) };
         let VerdictCause::Expectation(number) = reason.cause else {

@@ -46,7 +46,7 @@ fn subjects_of_run<'a>(history: &'a ObjectHistory<'_>) -> impl Iterator<Item = S
 /// Whether a binding names the user, or the user has sent an audited request.
 fn is_known_user(name: &str, history: &ObjectHistory<'_>) -> bool {
     let user = Subject::User(name).to_string();
-    let mut entries = history.observation.trail.iter();
+    let mut entries = history.observation.audit_log.iter();
     subjects_of_run(history).any(|subject| subject == user)
         || entries.any(|(_, entry)| entry.user == name || entry.acts_as.as_deref() == Some(name))
 }

@@ -383,7 +383,7 @@ impl PredicateInputs<'_> {
     }
 
     fn check_audit_filter(&self, spec: &Audited) -> Option<Untested> {
-        let trail = &self.history.observation.trail;
+        let trail = &self.history.observation.audit_log;
         let verbs = known_names::AUDITED_VERBS.split(' ');
         (spec.verb.as_ref().and_then(|verb| messages::UNKNOWN_VERB.unless_known(verb, verbs)))
             .or_else(|| self.check_user(spec.user.as_ref()?))

@@ -26,7 +26,7 @@ impl UiState {
         let lang = self.display.lang;
         let Some(session) = self.session.as_deref() else { return };
         let mut cx = self.view_context(session, Focus::Main);
-        if cx.run.plan().by_hand.is_some() {
+        if cx.run.plan().manual_deployment.is_some() {
             return self.notify(Role::Unknown, LayerLabel::OnlyMachines.text(lang));
         }
         if VIEWS[session.view].id == "raft" && !cx.run.plan().is_etcd_alone() {

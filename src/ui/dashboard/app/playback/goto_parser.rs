@@ -205,7 +205,7 @@ mod tests {
             kind: MarkKind::Bookmark,
             alias: String::new(),
             name: name.to_owned(),
-            whom: String::new(),
+            target_text: String::new(),
             note: String::new(),
         };
         let step = TimeMarker { kind: MarkKind::Step, ..mark(90, "drain") };

@@ -88,8 +88,9 @@ impl App {
         }
         let headline = self.headline(&mut panels);
         let observation = self.ui.session.as_deref().map(OpenScenario::observation);
-        let requests =
-            observation.map(|observation| observation.flow.seconds().collect()).unwrap_or_default();
+        let requests = observation
+            .map(|observation| observation.request_rate.seconds().collect())
+            .unwrap_or_default();
         let overlay = self.ui.overlay.as_ref().map(|overlay| self.build_overlay(overlay));
         let console = self.kubectl.build_console_view(
             &self.ui,

@@ -77,7 +77,7 @@ pub fn branch_comparison_page(
         note: notes[side].clone(),
         rows: drawn().map(|row| row.sides[side].clone()).collect(),
         lost: observation.metrics.all_requests().1,
-        seconds: observation.flow.seconds().collect(),
+        seconds: observation.request_rate.seconds().collect(),
         marks: marks[side].iter().filter(|mark| !common.contains(mark)).cloned().collect(),
     });
     let (says, why, results) = match RunComparison::between(runs[0], runs[1], lang) {

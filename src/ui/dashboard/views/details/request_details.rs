@@ -26,7 +26,7 @@ pub(crate) const TARGET_PREFIX: &str = "way:";
 
 /// Draws the most relevant request. Prefers active clients, then lost requests.
 pub(crate) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<FlowDiagram> {
-    let clients = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
+    let clients = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.request_paths.of(name));
     let paths =
         clients.filter_map(|paths| client_request_diagram::select_displayed_request(cx, paths));
     let is_active = |path: &RequestPath| cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT;
@@ -39,7 +39,7 @@ pub(crate) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<FlowDiagra
 /// completed.
 pub(crate) fn client_page(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
-    let paths = cx.seen.ways.of(name)?;
+    let paths = cx.seen.request_paths.of(name)?;
     let target = Some(Target::Named(target.to_owned()));
     let diagram = FlowDiagram {
         target,
@@ -66,7 +66,7 @@ pub(crate) fn explain_client(
 ) -> Option<Page> {
     let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
     let counts = cx.seen.metrics.clients.get(name)?;
-    let paths = cx.seen.ways.of(name);
+    let paths = cx.seen.request_paths.of(name);
     let mut blocks = Vec::new();
     if counts.lost() == 0 {
         blocks.push(Block::Prose(vec![status_line(

@@ -205,7 +205,7 @@ fn expected_stages(
             entry.is_some_and(|hop| hop.lookup.is_none() && hop.door != EntryPoint::Inside)
         }
         // Without Kubernetes an address maps directly to a container.
-        ClientRequestStage::Rule => cx.run.plan().by_hand.is_none(),
+        ClientRequestStage::Rule => cx.run.plan().manual_deployment.is_none(),
         ClientRequestStage::Policy => false,
         ClientRequestStage::Pod => true,
     };
@@ -230,7 +230,7 @@ fn expected_stages(
 }
 
 fn stage_name(cx: &ViewContext<'_>, stage: ClientRequestStage, via_ingress: bool) -> &'static str {
-    let by_hand = cx.run.plan().by_hand.is_some();
+    let by_hand = cx.run.plan().manual_deployment.is_some();
     match stage {
         ClientRequestStage::Name if by_hand => RequestPathText::Name.text(cx.lang),
         ClientRequestStage::Name => "DNS",

@@ -102,7 +102,8 @@ fn request_rate_curve(
     count: fn(ResponseCounts) -> u32,
 ) -> StepCurve {
     let elapsed = usize::try_from(cx.run.now().as_secs()).unwrap_or(usize::MAX);
-    let seconds = cx.seen.flow.seconds().map(count).chain(std::iter::repeat(0)).take(elapsed);
+    let seconds =
+        cx.seen.request_rate.seconds().map(count).chain(std::iter::repeat(0)).take(elapsed);
     let seconds: Vec<u32> = seconds.collect();
     let width = (end.as_secs() / AVERAGING_BUCKETS).max(1);
     let chunk = usize::try_from(width).unwrap_or(1);

@@ -68,7 +68,7 @@ pub(super) fn describe_finding(
 
 /// Counts the requests that were lost in the last three seconds, if there are any.
 pub(in crate::dashboard::views) fn describe_recent_losses(cx: &ViewContext<'_>) -> Option<String> {
-    let lost = cx.seen.flow.sum_of_late(cx.run.now()).lost;
+    let lost = cx.seen.request_rate.sum_of_late(cx.run.now()).lost;
     (lost > 0).then(|| PictureHeadline::Losing.fill(cx.lang, &[("lost", lost.to_string())]))
 }
 

@@ -137,7 +137,7 @@ pub(crate) fn target_for_headline(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
 ) -> Option<Target> {
-    if cx.run.plan().by_hand.is_some() {
+    if cx.run.plan().manual_deployment.is_some() {
         return None;
     }
     let findings = leading_findings(cx.run, cx.lang);

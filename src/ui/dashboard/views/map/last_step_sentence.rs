@@ -18,7 +18,7 @@ pub(in crate::dashboard::views) fn describe_last_step(cx: &ViewContext<'_>) -> S
     if let Some(text) = describe_last_step_fact(cx) {
         return text;
     }
-    let last = cx.seen.tape.deliveries().next_back();
+    let last = cx.seen.message_log.deliveries().next_back();
     let last = last.filter(|last| last.at == cx.run.now());
     last.map_or_else(String::new, |last| describe_delivery(cx, last))
 }
@@ -28,7 +28,7 @@ pub(in crate::dashboard::views) fn describe_last_step(cx: &ViewContext<'_>) -> S
 fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
     let (facts, now) = (&cx.seen.facts, cx.run.now());
     // Skip dropped messages, because they are logged when they are sent and are never handled.
-    let handled = cx.seen.tape.deliveries().rev().find(|delivery| !delivery.word.is_empty());
+    let handled = cx.seen.message_log.deliveries().rev().find(|delivery| !delivery.word.is_empty());
     let handled = handled.filter(|delivery| delivery.at == now).map(|delivery| delivery.id);
     // Scenario steps run before other events at the same time. If no event has been handled yet, a scenario
     // step must have caused the recorded changes.

@@ -236,7 +236,9 @@ mod tests {
             let mut last = None;
             while run.step() {
                 let observation = run.seen().expect("it is observed");
-                let Some(delivery) = observation.tape.deliveries().next_back() else { continue };
+                let Some(delivery) = observation.message_log.deliveries().next_back() else {
+                    continue;
+                };
                 if last == Some(delivery.id) {
                     continue;
                 }

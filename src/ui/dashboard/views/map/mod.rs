@@ -72,7 +72,7 @@ pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::H
 
 /// Opens a layer, or lists the machines of the cluster or of one zone with everything that runs on them.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
-    if let Some(plan) = &cx.run.plan().by_hand {
+    if let Some(plan) = &cx.run.plan().manual_deployment {
         let page = tables_without_kubernetes::detail_page(cx, plan, target)?;
         return Some(cluster_map_list::apply_filter(cx, page));
     }
@@ -122,7 +122,9 @@ pub(super) fn build_picture(
     cx: &ViewContext<'_>,
     subject: Option<LayerKind>,
 ) -> Option<ClusterPicture> {
-    let Some(plan) = &cx.run.plan().by_hand else { return Some(build_cluster(cx, subject)) };
+    let Some(plan) = &cx.run.plan().manual_deployment else {
+        return Some(build_cluster(cx, subject));
+    };
     (cx.run.plan().cluster.nodes.len() <= MAX_NODE_CARDS)
         .then(|| without_kubernetes::build_picture(cx, plan))
 }
@@ -152,7 +154,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         rollout: workload_state::first_rollout(cx, &sets, &versions),
         customers: client_totals(cx),
         client_label: client_label(cx),
-        seconds: cx.seen.flow.seconds().collect(),
+        seconds: cx.seen.request_rate.seconds().collect(),
         log: recent_events::recent_entries(cx),
         etcd: etcd_member_state::collect_member_states(cx),
         ..ClusterPicture::default()
@@ -193,6 +195,7 @@ fn client_totals(cx: &ViewContext<'_>) -> Option<ClientSummary> {
     let clients = cx.run.sim().world().clients();
     let (served, lost) = cx.seen.metrics.all_requests();
     let rate: u64 = clients.iter().map(crate::traffic::TrafficGenerator::rate).sum();
-    let customers = ClientSummary { rate, late: cx.seen.flow.sum_of_late(cx.run.now()), lost };
+    let customers =
+        ClientSummary { rate, late: cx.seen.request_rate.sum_of_late(cx.run.now()), lost };
     (!clients.is_empty() && (rate > 0 || served + lost > 0)).then_some(customers)
 }

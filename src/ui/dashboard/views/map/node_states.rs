@@ -12,7 +12,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::details::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::narration::explanation::{self, machine_fault};
+use crate::narration::explanation::machine_fault;
 use crate::observe::{FactId, FactKind, PodStateGroup, ResponseCounts};
 use crate::scenario::plan::NodePlan;
 use crate::wire::Note;
@@ -110,7 +110,7 @@ fn planned_node_zone(plan: &NodePlan) -> &str {
 
 fn build_scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
     let world = cx.run.sim().world();
-    let mut answers = cx.seen.flow.of_late(cx.run.now());
+    let mut answers = cx.seen.request_rate.of_late(cx.run.now());
     count_pending_as_lost(cx, &mut answers);
     NodeScanContext { answers, grace: world.silence_allowed().unwrap_or_default(), is_large }
 }

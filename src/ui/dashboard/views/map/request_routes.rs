@@ -89,7 +89,7 @@ fn client_route(
         std::iter::once(&client.service).chain(client.through.iter()).collect();
     // An ingress controller forwards to a Service that the client does not name, so take it from the latest
     // request that matched a rule.
-    let paths = cx.seen.ways.of(&client.name).into_iter();
+    let paths = cx.seen.request_paths.of(&client.name).into_iter();
     let paths = paths.flat_map(|paths| paths.served.iter().chain(&paths.lost));
     let matched = paths.filter_map(|path| Some((path.at, &path.end.led.as_ref()?.service))).max();
     if let Some((_, backend)) =
@@ -110,7 +110,7 @@ fn client_route(
     let state = if will_fail { ElementState::Lost } else { client_state(cx, traffic) };
     // A Service whose pods are all down or hang fails every request, while other losses are intermittent.
     let blocked = services.iter().position(|key| is_unresponsive(cx, key, down));
-    let last = cx.seen.ways.of(&client.name).and_then(|paths| paths.lost.as_ref());
+    let last = cx.seen.request_paths.of(&client.name).and_then(|paths| paths.lost.as_ref());
     let last = services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
     // A request that fails at an inner Service does not reach a blocked one behind it.
     let inner = last.filter(|hop| *hop > 0);
@@ -146,7 +146,7 @@ pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> 
     let (name, now) = (&traffic.client().name, cx.run.now());
     let Some(counts) = cx.seen.metrics.clients.get(name) else { return ElementState::Idle };
     let (lost, total) = counts.lately();
-    let paths = cx.seen.ways.of(name);
+    let paths = cx.seen.request_paths.of(name);
     let served = paths.and_then(|paths| paths.served.as_ref()).map(|path| path.at);
     let lost_at = counts.lost_between.map(|(_, last)| last);
     let is_recent = lost_at.is_some_and(|at| now.since(at) <= RECENT_LOSS_WINDOW);

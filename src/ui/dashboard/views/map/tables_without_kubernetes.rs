@@ -227,7 +227,7 @@ pub(in crate::dashboard::views) fn explanation_page(
     kind: Kind,
     key: &ObjectKey,
 ) -> Option<Page> {
-    let (plan, lang) = (cx.run.plan().by_hand.as_ref()?, cx.lang);
+    let (plan, lang) = (cx.run.plan().manual_deployment.as_ref()?, cx.lang);
     let (machine, container) = match kind == Kind::Node {
         true => (&key.name, None),
         false => (

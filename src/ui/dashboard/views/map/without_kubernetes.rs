@@ -28,7 +28,7 @@ use super::{
 const OVERLOAD_LATENCY: Span = Span::millis(250);
 
 pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> ClusterPicture {
-    let mut answers = cx.seen.flow.of_late(cx.run.now());
+    let mut answers = cx.seen.request_rate.of_late(cx.run.now());
     node_states::count_pending_as_lost(cx, &mut answers);
     let zones = build_zones(cx, plan, &answers);
     let watch = cx.run.sim().world().hosts().map(|hosts| hosts.watch(cx.run.now()));
@@ -37,7 +37,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
         zones,
         customers: client_totals(cx),
         client_label: client_label(cx),
-        seconds: cx.seen.flow.seconds().collect(),
+        seconds: cx.seen.request_rate.seconds().collect(),
         log: recent_events::recent_entries(cx),
         ..ClusterPicture::default()
     };

@@ -144,7 +144,7 @@ impl Exercises {
                     session.inherit_state_from(*old);
                 }
                 // The first chapter introduces only nodes and pods, so its exercises show no other layer.
-                let has_nodes = session.timeline().run().plan().by_hand.is_none();
+                let has_nodes = session.timeline().run().plan().manual_deployment.is_none();
                 if has_nodes
                     && session.view == 0
                     && exercise_session.exercise.chapter == FIRST_CHAPTER
