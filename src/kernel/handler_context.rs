@@ -119,7 +119,6 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
 
     /// Like [`Self::stream`], but to the incarnation that sent the current event. The reply is dropped if the
     /// sender has crashed since.
-    #[doc(hidden)]
     pub fn reply(&mut self, msg: impl Into<M>) {
         let pair = (self.me.slot, self.sender.slot);
         let delivery = self.core.links.send_on_stream(&mut self.core.rng, self.core.now, pair);

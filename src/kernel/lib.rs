@@ -31,7 +31,6 @@
 #![warn(missing_docs)]
 
 mod actor;
-#[doc(hidden)]
 pub mod calendar;
 mod chunked_list;
 mod copy_on_write;
@@ -42,12 +41,9 @@ mod digest;
 mod distribution_tables;
 mod duration_distributions;
 mod event;
-#[doc(hidden)]
 pub mod fnv;
-#[doc(hidden)]
 pub mod go_duration;
 mod handler_context;
-#[doc(hidden)]
 pub mod intervention;
 mod livelock;
 mod network_links;
@@ -72,7 +68,6 @@ pub use event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
 pub use handler_context::{Cx, EngineState, NoteDetailLevel};
 pub use hashbrown::Equivalent;
 pub use livelock::Livelock;
-#[doc(hidden)]
 pub use network_links::LinkFaultUsage;
 pub use network_links::{LinkFaultId, LinkSpec, Links, SiteId};
 pub use ordered_map::{Iter, OrderedMap, OrderedSet, SetIter};
@@ -80,7 +75,6 @@ pub use queue::Queue;
 pub use random_streams::{Purpose, RandomStreams, Stream};
 pub use shared_short_list::SharedList;
 pub use sim::{ActorState, NoopObserver, Observer, Sim, StartReason, World};
-#[doc(hidden)]
 pub use sorting::StableSort;
 pub use time::{ParseSpanError, SimTime, Span};
 pub use timer::{Timer, TimerToken};

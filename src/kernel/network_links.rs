@@ -11,7 +11,6 @@
 mod fault_usage;
 mod resend_after_heal;
 
-#[doc(hidden)]
 pub use fault_usage::LinkFaultUsage;
 
 use super::{OrderedMap, OrderedSet};

@@ -130,7 +130,6 @@ impl<W: World> Sim<W> {
 
     /// Heals a partition or slow link and resends the delayed messages, which [`Links::heal`] alone cannot
     /// do. Returns false if it was already healed.
-    #[doc(hidden)]
     pub fn heal(&mut self, id: LinkFaultId) -> bool {
         let EngineState { links, queue, rng, now, .. } = &mut self.core;
         links.heal_and_resend(id, queue, rng, *now)

@@ -220,7 +220,6 @@ pub enum ProgramModel {
 
 impl Program {
     /// The groups of environment variables that the program needs to start. One of each group must be set.
-    #[doc(hidden)]
     pub fn required_variables(&self) -> &[Vec<String>] {
         self.setup.as_ref().map_or(&[], |setup| &setup.variables)
     }

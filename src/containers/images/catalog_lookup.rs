@@ -211,7 +211,6 @@ impl Catalog {
     /// unless the pod mounts a volume at exactly that path. It hides a volume that is mounted higher up.
     ///
     /// Source: containerd/containerd, `criService.volumeMounts`.
-    #[doc(hidden)]
     pub fn image_volumes(&self, image: &str) -> Vec<String> {
         let version = crate::version_range::database_version(crate::reference::tag(image));
         let volumes = self.mirrored(image).volumes.iter();

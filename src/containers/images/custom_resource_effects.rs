@@ -86,7 +86,6 @@ impl Catalog {
     /// Whether `object` is an unsimulated custom resource that has no catalogue rule and is not already
     /// guessed to create pods. A resource with any other guessed effect is included, because it might also
     /// create pods.
-    #[doc(hidden)]
     pub fn has_unknown_effect(&self, object: &Object) -> bool {
         let kind = object.kind();
         matches!(kind, Kind::Custom(_))

@@ -19,7 +19,6 @@
 //! | `sidecar_injectors` | the conventions of common sidecar injectors |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 
-#[doc(hidden)]
 pub mod addresses;
 mod built_in_catalog_files;
 mod catalog_entry;
@@ -27,7 +26,6 @@ mod catalog_lookup;
 mod catalog_rule_types;
 pub mod commands;
 pub mod container_index;
-#[doc(hidden)]
 pub mod crash;
 mod custom_resource_effects;
 pub mod models;
@@ -35,9 +33,7 @@ mod parse_catalog_entry;
 pub mod probe_outcome;
 pub mod reference;
 pub mod rules;
-#[doc(hidden)]
 pub mod servers;
-#[doc(hidden)]
 pub mod sidecar_injectors;
 mod version_range;
 mod word_list;

@@ -55,5 +55,4 @@ pub use unknown::{Guess, GuessKind, UNKNOWN_WORD, is_unknown};
 pub use utilities::is_simulated;
 
 /// Follows an error that a carriage return caused, if the message itself does not show the character.
-#[doc(hidden)]
 pub const CRLF_NOTICE: &str = "[prova] this error comes from CRLF line ends";

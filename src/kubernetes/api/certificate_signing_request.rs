@@ -4,9 +4,7 @@
 //!
 //! Source: kubernetes/api:certificates/v1/types.go.
 
-#[doc(hidden)]
 pub mod signers;
-#[doc(hidden)]
 pub mod x509;
 
 use std::sync::Arc;

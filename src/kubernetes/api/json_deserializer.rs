@@ -4,6 +4,8 @@
 //! `serde_ignored`, that accounted for nearly half of this package's code and clean build time. This module
 //! uses a single deserializer and reads structs only from JSON objects.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use serde::de::value::StrDeserializer;
 use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer};
@@ -37,7 +39,6 @@ impl JsonLocation<'_> {
 }
 
 /// A string that is not a value of the enum that its field holds.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UnsupportedValue {
@@ -49,7 +50,6 @@ pub struct UnsupportedValue {
 }
 
 /// Returns the enum value that prevents `json` from being deserialized as `kind`, if that is the first error.
-#[doc(hidden)]
 pub fn find_unsupported_value(kind: Kind, json: &Value) -> Option<UnsupportedValue> {
     let mut ignore = |_: &JsonLocation<'_>| {};
     let mut tracker = PathTracker::new(&mut ignore);
@@ -82,7 +82,6 @@ pub(super) fn deserialize_reporting_unknown<'j, T: Deserialize<'j>>(
 }
 
 /// Recursively removes `null` fields. `null` list items are kept.
-#[doc(hidden)]
 pub fn remove_nulls(json: &mut Value) {
     if let Value::Object(fields) = json {
         fields.retain(|_, value| !value.is_null());

@@ -172,7 +172,6 @@ impl CustomKind {
 
     /// Like `named`, for untrusted input. Returns `None` if the kind would exceed the memory limit for
     /// interned kinds.
-    #[doc(hidden)]
     pub fn try_from_name(api_version: &str, name: &str) -> Option<Self> {
         let names = (api_version, name, &*guessed_plural(name), true);
         interned_custom_kinds::can_intern(names)

@@ -42,15 +42,13 @@
 extern crate self as api;
 use prova_kernel as kernel;
 
-#[expect(missing_docs, reason = "its modules are re-exported as hidden")]
+#[expect(missing_docs, reason = "the fields are those of the Kubernetes API reference")]
 mod apps;
-#[doc(hidden)]
 pub mod base64;
 mod batch;
 mod borrowed_object_key;
 pub mod cel;
 pub mod certificate_signing_request;
-#[doc(hidden)]
 pub mod command_failure;
 pub mod conditions;
 pub mod custom_resources;
@@ -71,9 +69,7 @@ pub mod name_syntax;
 mod networking;
 mod nodes;
 pub mod object;
-#[doc(hidden)]
 pub mod omitempty_numbers;
-#[doc(hidden)]
 pub mod omitted_values;
 pub mod pod_security;
 mod pods;
@@ -90,7 +86,6 @@ mod unstructured;
 pub mod validation;
 pub mod well_known_constants;
 
-#[doc(hidden)]
 pub use apps::{controller_revision, daemon_set, deployment, replication_controller, stateful_set};
 pub use batch::{cron_job, cron_schedule, job, job_policy, time_zone};
 pub use limits::{limit_range, pod_disruption_budget, priority_class, quota_usage, resource_quota};

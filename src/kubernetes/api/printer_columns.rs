@@ -194,7 +194,6 @@ pub fn human_duration(span: Span) -> String {
 }
 
 /// Like [`human_duration`], but takes a number of seconds, for ages that may not fit in a [`Span`].
-#[doc(hidden)]
 pub fn human_seconds(seconds: u64) -> String {
     let (minutes, hours) = (seconds / 60, seconds / 3600);
     let (days, years) = (hours / 24, hours / 24 / 365);

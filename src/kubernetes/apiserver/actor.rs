@@ -215,7 +215,6 @@ impl ApiServer {
     }
 
     /// Whether `kind` is enabled by the server's feature gates.
-    #[doc(hidden)]
     pub fn serves_kind(&self, kind: Kind) -> bool {
         self.config.gates.serve(kind)
     }

@@ -34,7 +34,6 @@ pub struct WebhookNetwork {
 impl ApiServer {
     /// The webhooks that matched a write but were not called, because they have a URL and no configured
     /// response. Each is listed as `configuration/name`, with the first object that it matched.
-    #[doc(hidden)]
     pub fn uncalled_webhooks(&self) -> impl Iterator<Item = (&Str, &(Kind, ObjectKey))> {
         self.uncalled_webhooks.iter()
     }

@@ -110,7 +110,6 @@ impl AuditPolicy {
     }
 
     /// Whether the policy logs no request for objects of this kind, whoever sends it.
-    #[doc(hidden)]
     pub fn omits_kind(&self, kind: Kind) -> bool {
         let names_kind = |pattern: &Str| {
             let resource = pattern.split('/').next();

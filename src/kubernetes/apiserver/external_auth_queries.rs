@@ -17,7 +17,6 @@ use super::auth::authorize::{
 
 impl ApiServer {
     /// The issuer, and the default audience, of service account tokens.
-    #[doc(hidden)]
     pub fn service_account_issuer(&self) -> &str {
         &self.config.access.service_account_issuer.0
     }
@@ -25,7 +24,6 @@ impl ApiServer {
     /// Authenticates credentials and applies impersonation.
     ///
     /// Errors: `Unauthorized`; `Forbidden` when the user may not impersonate.
-    #[doc(hidden)]
     pub fn review_credentials(
         &self,
         now: SimTime,
@@ -47,7 +45,6 @@ impl ApiServer {
     /// Authorizes a request.
     ///
     /// Errors: `Forbidden`.
-    #[doc(hidden)]
     pub fn review_access(
         &self,
         now: SimTime,

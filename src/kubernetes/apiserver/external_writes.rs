@@ -42,13 +42,11 @@ impl ApiServer {
     }
 
     /// The response to an external write, if it is available.
-    #[doc(hidden)]
     pub fn result(&self, id: u64) -> Option<&ExternalResult> {
         self.external_results.get(&id)
     }
 
     /// Collects the response to an external write.
-    #[doc(hidden)]
     pub fn take_result(&mut self, id: u64) -> Option<ExternalResult> {
         self.external_results.remove(&id)
     }

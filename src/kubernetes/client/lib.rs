@@ -93,7 +93,6 @@ mod lru;
 mod ratelimit;
 mod recent_texts;
 mod reflector;
-#[doc(hidden)]
 pub mod testing;
 #[cfg(test)]
 mod tests;

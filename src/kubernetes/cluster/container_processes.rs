@@ -44,7 +44,6 @@ struct NetworkStorage {
 
 impl Cluster {
     /// Lets every container use its CPU limit, however full its node is.
-    #[doc(hidden)]
     pub fn disable_cpu_sharing(&mut self) {
         for node in &mut self.nodes {
             node.runtime.disable_cpu_sharing();
@@ -134,27 +133,23 @@ impl Cluster {
     }
 
     /// The assumptions made about each workload's programs, and the features that could not be simulated.
-    #[doc(hidden)]
     pub fn program_findings(
         &self,
     ) -> impl Iterator<Item = (&WorkloadId, &OrderedSet<ProgramFinding>)> {
         self.processes.findings.iter()
     }
 
-    #[doc(hidden)]
     pub const fn has_api_requests(&self) -> bool {
         !self.processes.api_requests.is_empty()
     }
 
     /// Removes and returns the requests of pods to the API server.
-    #[doc(hidden)]
     pub fn take_api_requests(&mut self) -> Vec<Exchange> {
         std::mem::take(&mut self.processes.api_requests)
     }
 
     /// The running programs that are executed outside the simulation engine, such as `kubectl`, each with the
     /// address of its container runtime.
-    #[doc(hidden)]
     pub fn external_programs(&self) -> Vec<(Slot, ExternalProgram)> {
         let on_nodes = (0..).zip(&self.nodes).flat_map(|(number, node)| {
             let slot = self.directory.slot(ActorRole::Runtime(number));
@@ -164,7 +159,6 @@ impl Cluster {
     }
 
     /// A counter that changes whenever [`Cluster::external_programs`] changes or a pod calls the API server.
-    #[doc(hidden)]
     pub const fn external_programs_revision(&self) -> u64 {
         self.processes.external_programs_revision
     }

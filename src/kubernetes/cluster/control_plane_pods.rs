@@ -30,27 +30,23 @@ impl Cluster {
     }
 
     /// The control plane process whose state a mirror pod shows.
-    #[doc(hidden)]
     pub fn process_of_pod(&self, pod: &Pod) -> Option<Slot> {
         self.process_of_static_pod(&pod.spec.node_name, &pod.metadata.key())
     }
 
     /// Like [`Cluster::process_of_pod`], for a mirror pod that need not exist yet.
-    #[doc(hidden)]
     pub fn process_of_static_pod(&self, node: &str, mirror: &ObjectKey) -> Option<Slot> {
         let mut processes = self.directory.machine(node)?.slots.iter().copied();
         processes.find(|process| self.pod_of_process(*process).as_ref() == Some(mirror))
     }
 
     /// Whether a pod's status says that its control plane process is down: the container runs, but is not ready.
-    #[doc(hidden)]
     pub fn reports_dead_process(&self, pod: &Pod) -> bool {
         let [container] = &pod.status.container_statuses[..] else { return false };
         container.state.running.is_some() && !container.ready && self.process_of_pod(pod).is_some()
     }
 
     /// Tells the runtime of each live control plane machine which of its processes are down, if that has changed.
-    #[doc(hidden)]
     pub fn report_dead_processes(sim: &mut Sim<Cluster>, cause: EventId) {
         let directory = sim.world().directory.clone();
         for index in 0..directory.counts().control_planes {

@@ -63,7 +63,6 @@ impl Cluster {
     }
 
     /// What the `etcdctl` steps have printed.
-    #[doc(hidden)]
     pub fn etcdctl_log(&self) -> &crate::user_commands::EtcdctlLog {
         self.kubectl.etcdctl_log()
     }
@@ -92,7 +91,6 @@ impl Cluster {
     }
 
     /// Saves a copy of the data directory of the member with this zero-based index.
-    #[doc(hidden)]
     pub fn copy_etcd_disk(&mut self, member: usize) {
         self.etcd.copy_disk(member);
     }

@@ -10,7 +10,6 @@ use super::message_dispatch::Cluster;
 impl Cluster {
     /// The API servers in the order that an external client tries them, with those that pass the load
     /// balancer's health check first.
-    #[doc(hidden)]
     pub fn api_servers_by_health(&self) -> Vec<(Slot, &ApiServer)> {
         let slots = (0..).map(|number| self.directory.slot(ActorRole::ApiServer(number)));
         let servers = self.api_servers.iter().zip(slots).map(|(server, slot)| (slot, &**server));
@@ -22,14 +21,12 @@ impl Cluster {
     }
 
     /// The response to an external write, until it is collected.
-    #[doc(hidden)]
     pub fn external_result(&self, slot: Slot, id: u64) -> Option<&ExternalResult> {
         let ActorRole::ApiServer(number) = self.directory.role(slot)? else { return None };
         self.api_servers.get(number as usize)?.result(id)
     }
 
     /// Collects the response to an external write from the API server in `slot`.
-    #[doc(hidden)]
     pub fn take_external_result(&mut self, slot: Slot, id: u64) -> Option<ExternalResult> {
         let ActorRole::ApiServer(number) = self.directory.role(slot)? else { return None };
         let server = self.api_servers.get_mut(number as usize)?;
@@ -38,7 +35,6 @@ impl Cluster {
     }
 
     /// The credentials of kubectl's current context.
-    #[doc(hidden)]
     pub fn kubectl_credentials(&self) -> Credentials<'_> {
         self.kubectl.credentials()
     }

@@ -18,7 +18,6 @@ const MAX_OUTSIDE_REPLIES: usize = 256;
 
 impl Cluster {
     /// Removes and returns the reply to a client outside the cluster.
-    #[doc(hidden)]
     pub fn take_outside_reply(&mut self, id: u64) -> Option<NetworkReply> {
         self.processes.outside_replies.remove(&id)
     }

@@ -165,7 +165,6 @@ impl Cluster {
     }
 
     /// The address at which a client's requests call `service`, once one has got that far.
-    #[doc(hidden)]
     pub fn client_address(&self, client: &str, service: &ObjectKey) -> Option<&ClientAddress> {
         let number = self.clients.iter().position(|traffic| traffic.client().name == client)?;
         let slot = self.directory.slot(ActorRole::Traffic(u32::try_from(number).ok()?));
@@ -173,7 +172,6 @@ impl Cluster {
     }
 
     /// A Service and a TCP port that a client called last, although the Service does not offer that port.
-    #[doc(hidden)]
     pub fn missing_port(&self) -> Option<(&ObjectKey, i32)> {
         self.client_addresses.as_ref()?.values().find_map(|address| {
             let (service, MissingAddress::TcpPort(port)) = address.missing.as_ref()? else {
@@ -191,7 +189,6 @@ impl Cluster {
 
     /// The time of the node lifecycle controller's next check and its period, if a controller manager is
     /// active.
-    #[doc(hidden)]
     pub fn next_node_check(&self) -> Option<(SimTime, Span)> {
         let working = self.controllers.iter().find(|manager| manager.works())?;
         working.next_tick("node-lifecycle-controller")

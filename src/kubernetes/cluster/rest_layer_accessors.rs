@@ -8,18 +8,15 @@ use super::message_dispatch::Cluster;
 
 impl Cluster {
     /// The version history of all keys, from the most up-to-date member.
-    #[doc(hidden)]
     pub fn etcd_versions(&self) -> &KeyVersions {
         self.etcd.newest()
     }
 
     /// The API server with this zero-based index.
-    #[doc(hidden)]
     pub fn api_server_at(&self, number: u32) -> Option<&ApiServer> {
         self.api_servers.get(number as usize).map(|server| &**server)
     }
 
-    #[doc(hidden)]
     pub fn metrics_server(&self) -> Option<&MetricsServer> {
         self.metrics.as_ref()
     }

@@ -11,7 +11,6 @@ use super::message_dispatch::Cluster;
 impl Cluster {
     /// Pauses an actor. Unlike [`Sim::pause`], it first resumes the suspended probe timers of a kubelet or
     /// runtime, because a pause delays those timers and shifts the probe schedule.
-    #[doc(hidden)]
     pub fn pause(sim: &mut Sim<Cluster>, slot: Slot) {
         let world = sim.world();
         if let Some(ActorRole::Kubelet(node) | ActorRole::Runtime(node)) =
@@ -32,7 +31,6 @@ impl Cluster {
 
     /// Disables the suspension of probe timers, so that every probe execution is simulated. Must be called
     /// before the first event.
-    #[doc(hidden)]
     pub fn disable_probe_suspension(&mut self) {
         for node in &mut self.nodes {
             node.kubelet.keep_probes_awake();

@@ -196,7 +196,6 @@ impl ControllerManager {
     }
 
     /// The time of a periodic controller's next check, and its period.
-    #[doc(hidden)]
     pub fn next_tick(&self, name: &str) -> Option<(SimTime, Span)> {
         let controller = self.runners.iter().position(|runner| runner.name() == name)?;
         self.tick_times[controller].zip(self.runners[controller].period(&self.config))

@@ -38,6 +38,5 @@ pub use bugs::EtcdBug;
 pub use config::{EtcdConfig, RaftSettings, SETTINGS};
 pub use disk::MemberDisk;
 pub use member::Member;
-#[doc(hidden)]
 pub use member::MemberFault;
 pub use member_set::MemberSet;

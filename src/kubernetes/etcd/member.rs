@@ -123,7 +123,6 @@ impl Member {
 
     /// Creates a member of a cluster bootstrapped by the first `initial_size` hosts. The other hosts are for
     /// members that [join](Self::joining) later.
-    #[doc(hidden)]
     pub fn with_initial_cluster_size(
         config: EtcdConfig,
         peers: Arc<[Slot]>,
@@ -367,7 +366,6 @@ impl Member {
     }
 
     /// The member's monotonic clock reading at simulation time `now`.
-    #[doc(hidden)]
     pub fn monotonic_time_at(&self, now: SimTime) -> SimTime {
         self.clock.monotonic_at(now)
     }
@@ -437,7 +435,6 @@ impl Member {
     }
 
     /// Whether the member has joined its cluster since starting and accepts clients.
-    #[doc(hidden)]
     pub fn is_serving(&self) -> bool {
         self.startup_queue.is_none()
     }

@@ -126,7 +126,6 @@ impl MetricsServer {
     }
 
     /// The time of the node's last successful scrape, unless its samples have expired.
-    #[doc(hidden)]
     pub fn scraped_at(&self, node: &str, now: SimTime) -> Option<SimTime> {
         let window = self.windows.get(&Str::from(node))?;
         is_fresh(&self.config, window, now).then_some(window.at)

@@ -64,12 +64,10 @@ pub use log_value_types::{
     Bytes, Data, Entries, Entry, HardState, Index, NodeId, Payload, Position, Snapshot, Term,
 };
 pub use message::{Message, MessageBody, ReadContext, VoteKind};
-#[doc(hidden)]
 pub use node::ElectionVictory;
 pub use node::{Node, ProposalDropped, ProposalOutcome};
 pub use options::{ElectionTimerResetPolicy, Options, ReadConfirmationMode};
 pub use persistent_state::Storage;
 pub use quorum::{Tally, VoterSet, Votes};
 pub use ready::{NodeStateChange, ReadState, Ready, Role, Write, WriteNumber};
-#[doc(hidden)]
 pub use vote_decision::{VoteDecision, VoteRefusal};

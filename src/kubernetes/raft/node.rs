@@ -50,7 +50,6 @@ pub struct Node<D, S> {
 }
 
 /// The votes with which a node became the leader.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ElectionVictory {
     /// The node that won.

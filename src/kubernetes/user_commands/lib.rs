@@ -27,7 +27,6 @@ mod etcd_load;
 mod etcdctl;
 mod list_flood;
 
-#[doc(hidden)]
 pub use etcdctl::{CLUSTER_ID, EtcdctlLog, EtcdctlOutput, format_alarm};
 
 use std::sync::Arc;
@@ -109,7 +108,6 @@ impl UserCommands {
         self.jobs.len() + self.etcdctl.len()
     }
 
-    #[doc(hidden)]
     pub fn etcdctl_log(&self) -> &EtcdctlLog {
         &self.etcdctl.log
     }

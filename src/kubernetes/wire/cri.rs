@@ -151,7 +151,6 @@ pub struct SandboxInfo {
 }
 
 /// The response to [`CriCall::ListPodSandbox`] on a machine that went down with running containers.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SandboxList {
     pub sandboxes: Box<[SandboxInfo]>,
@@ -217,7 +216,6 @@ pub enum RuntimeReply {
     /// report this. The kubelet uses it only to mark the restart's Events as [additions](super::additions).
     LeaseLost { pod: Uid },
     /// All static pods whose control plane process is down. A real runtime reports the exit of each container.
-    #[doc(hidden)]
     DeadProcesses(Box<[ObjectKey]>),
     /// The result of a resource update.
     Resized {
@@ -228,14 +226,12 @@ pub enum RuntimeReply {
     /// The result of a probe.
     Probed { pod: Uid, container: ContainerId, probe: ProbeKind, outcome: ProbeOutcome },
     /// An exec probe exited with an error after printing `output`.
-    #[doc(hidden)]
     ProbeFailed { pod: Uid, container: ContainerId, probe: ProbeKind, output: Str },
     /// A hook finished or timed out.
     HookEnded { pod: Uid, container: ContainerId, hook: HookKind, outcome: ProbeOutcome },
     /// All sandboxes and their containers.
     List(Box<[SandboxInfo]>),
     /// Replaces [`RuntimeReply::List`] while the runtime keeps containers that a reboot has ended.
-    #[doc(hidden)]
     ListAfterReboot(Box<SandboxList>),
     /// The resource usage of each pod.
     Stats(Arc<[PodSample]>),
@@ -250,7 +246,6 @@ pub enum RuntimeReply {
     /// containerd is reachable again.
     Available,
     /// A probe will succeed until [`RuntimeReply::ProbesMayFail`], so it need not be simulated.
-    #[doc(hidden)]
     ProbeSteady {
         pod: Uid,
         container: ContainerId,
@@ -259,7 +254,6 @@ pub enum RuntimeReply {
         at: SimTime,
     },
     /// State that a pod's probes depend on has changed.
-    #[doc(hidden)]
     ProbesMayFail {
         pod: Uid,
         /// Whether the change is visible to probes that arrive at exactly the same simulated time.

@@ -18,7 +18,6 @@ use arguments::{Error, UnconsumedFlags, parse_lease_id};
 pub const LAST_LEASE: LeaseId = -1;
 
 /// The parse error for `-w` and `--write-out`.
-#[doc(hidden)]
 pub const OUTPUT_FORMAT_ERROR: &str =
     "there is one output format here: leave -w and --write-out out";
 

@@ -38,37 +38,28 @@ use prova_images as images;
 use prova_kernel as kernel;
 use prova_raft as raft;
 
-#[doc(hidden)]
 pub mod additions;
 pub mod admission_webhook_messages;
 pub mod api;
 pub mod audit_event;
-#[doc(hidden)]
 pub mod cpu_waits;
 pub mod credentials;
 pub mod cri;
-#[doc(hidden)]
 pub mod decision_reasons;
 pub mod etcd;
-#[doc(hidden)]
 pub mod etcd_load_messages;
 pub mod etcd_properties;
 pub mod etcd_restore_losses;
 pub mod etcdctl_commands;
-#[doc(hidden)]
 pub mod external_writes;
-#[doc(hidden)]
 pub mod hpa_report;
 pub mod observer_notes;
 pub mod pod_api_calls;
-#[doc(hidden)]
 pub mod process_messages;
-#[doc(hidden)]
 pub mod request_failure;
 pub mod setting_definition;
 pub mod setting_values;
 pub mod stats_summary;
-#[doc(hidden)]
 pub mod step_reports;
 
 mod api_reply;
@@ -82,7 +73,6 @@ pub use networking::{
     dns, gateway_routing_table, ingress_routing_table, network_policy_table, pod_network_routes,
     request_hop,
 };
-#[doc(hidden)]
 pub use networking::{ingress_annotations, network_messages};
 
 pub use inboxes::{

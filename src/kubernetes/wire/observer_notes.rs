@@ -30,14 +30,12 @@ pub enum Note {
     /// An etcd member applied a revision. Every member reports it; only the first report counts.
     Applied(Arc<AppliedRevision>),
     /// An etcd load client sent a request or received a response.
-    #[doc(hidden)]
     EtcdClient(Box<super::etcd_load_messages::ClientHistoryEvent>),
     /// An API server responded to a request.
     Call(Box<CallNote>),
     /// The scheduler made a scheduling decision for a pod.
     Decision(Box<SchedulingDecisionNote>),
     /// A component gave the reason for a decision.
-    #[doc(hidden)]
     Reason(Arc<ReasonNote>),
     /// A component won or lost its leader-election Lease.
     Leading {
@@ -114,7 +112,6 @@ pub enum Note {
         pods: Arc<[ObjectKey]>,
     },
     /// A component reported what a fault or a command did.
-    #[doc(hidden)]
     Step(super::step_reports::StepReport),
     /// etcd was restored to an earlier state.
     Restored(Arc<EtcdRestoreReport>),
@@ -170,7 +167,6 @@ pub enum RaftNote {
     /// A member granted or refused a vote or pre-vote.
     VoteDecided(Box<VoteDecision>),
     /// A member won an election with these votes.
-    #[doc(hidden)]
     Elected(Box<ElectionVictory>),
     /// Entries were written into a member's log.
     Appended {

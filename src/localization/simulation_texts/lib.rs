@@ -9,34 +9,24 @@
 //! them.
 
 pub mod argument;
-#[doc(hidden)]
 pub mod autoscaling;
 pub mod course;
-#[doc(hidden)]
 pub mod decisions;
-#[doc(hidden)]
 pub mod diagnosis;
 pub mod diagnostics;
-#[doc(hidden)]
 pub mod earlier_problems;
 mod english_plurals;
-#[doc(hidden)]
 pub mod escaping;
-#[doc(hidden)]
 pub mod etcd_properties;
 pub mod learner_program;
 pub mod narration;
 pub mod network;
-#[doc(hidden)]
 pub mod story;
 pub mod verdict;
-#[doc(hidden)]
 pub mod version_compatibility;
-#[doc(hidden)]
 pub mod waits;
 mod word_wrap;
 
-#[doc(hidden)]
 pub use word_wrap::{WordWrapper, wrap_words};
 
 use std::fmt::Write as _;

@@ -315,7 +315,6 @@ crate::texts! {
 
 crate::texts! {
     /// Messages that summarize repeated lines, or explain a cause that is not recorded in any API object.
-    #[doc(hidden)]
     #[non_exhaustive]
     pub enum NarrationSummary {
         MoreSimilar { tr: "{text} ({count} benzeri daha var)", en: "{text} (and {count} more like it)" },
@@ -333,7 +332,6 @@ crate::texts! {
 
 crate::texts! {
     /// Clauses of the sentences in [`ExpectationText`](crate::verdict::ExpectationText).
-    #[doc(hidden)]
     #[non_exhaustive]
     pub enum ExpectationClause {
         Must { tr: "olmalı", en: "must" },

@@ -160,7 +160,6 @@ crate::texts! {
 
 crate::texts! {
     /// Messages for a verdict's status, assumptions and collapsed repeats.
-    #[doc(hidden)]
     #[non_exhaustive]
     pub enum VerdictStatusText {
         Verdict { tr: "Sonuç", en: "Verdict" },

@@ -9,22 +9,18 @@ pub mod book_listings;
 pub mod book_pages;
 pub mod cli;
 pub mod dashboard;
-#[doc(hidden)]
 pub mod exam_command;
 pub mod figures;
 pub mod grade_command;
-#[doc(hidden)]
 pub mod incidents;
 pub mod learn_line_mode;
 pub mod minor_commands;
 pub mod output_files;
 pub mod own_course;
 pub mod serve;
-#[doc(hidden)]
 pub mod setting_terms;
 pub mod settings_command;
 pub mod shards;
-#[doc(hidden)]
 pub mod shell;
 pub mod storm;
 pub mod sweep_panics;

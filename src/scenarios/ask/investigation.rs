@@ -88,7 +88,6 @@ impl Investigation {
 
     /// Prepares the replays for the problem with which an explanation opens: its first finding or, if it has none,
     /// the `earlier` problem. Returns `None` if that finding is still in progress, and so has no cause.
-    #[doc(hidden)]
     pub fn of_opening(
         run: &Run,
         subject: &Subject,

@@ -62,7 +62,6 @@ pub fn process_name(lang: Lang, name: &str) -> String {
 
 /// Replaces a client's display name in a typed step by the name that the scenario declares, which a saved session
 /// needs.
-#[doc(hidden)]
 pub fn with_declared_client_name(step: &str, run: &Run) -> String {
     if let Ok(Action::LoadChange(change)) = parse_action(step, Lang::En)
         && let Some(name) = Subject::client(run, &change.traffic.value)

@@ -41,7 +41,6 @@ use prova_traffic as traffic;
 use prova_wire as wire;
 
 pub mod autoscaling;
-#[doc(hidden)]
 pub mod client_names;
 pub mod etcd_key_tree;
 mod etcd_restore_losses;
@@ -56,14 +55,10 @@ pub mod observed_values;
 mod overloaded_pods;
 pub mod request_network_path;
 mod severity_levels;
-#[doc(hidden)]
 pub mod shorten_messages;
-#[doc(hidden)]
 pub mod story;
 pub mod unfinished_drains;
-#[doc(hidden)]
 pub mod verdict;
-#[doc(hidden)]
 pub mod written_data;
 
 pub use severity_levels::LineSeverity;

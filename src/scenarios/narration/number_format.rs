@@ -9,7 +9,6 @@ pub fn format_timestamp(lang: Lang, at: SimTime) -> String {
 }
 
 /// Formats a point in time for a sentence, where digits need not line up: `40 s`, `62,5 s`.
-#[doc(hidden)]
 pub fn compact_timestamp(lang: Lang, at: SimTime) -> String {
     let text = format_timestamp(lang, at);
     format!("{} s", text.trim_end_matches(" s").trim_end_matches('0').trim_end_matches([',', '.']))

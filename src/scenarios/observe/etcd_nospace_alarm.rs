@@ -8,7 +8,6 @@ use crate::wire::{FaultEffect, Msg, Note};
 use super::{FactId, Observation};
 
 /// The fault name under which the alarm is reported.
-#[doc(hidden)]
 pub const ETCD_FULL: &str = "etcd_full";
 
 #[derive(Clone, Copy, Debug, Default)]

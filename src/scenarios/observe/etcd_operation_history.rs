@@ -34,7 +34,6 @@ impl EtcdctlHistory {
     }
 
     /// Iterates over the commands that send exactly one etcd request, each paired with that request.
-    #[doc(hidden)]
     pub fn requests(&self) -> impl Iterator<Item = (&EtcdctlOperation, &EtcdRequest)> {
         let pairs = self.operations.iter().zip(&self.requests);
         pairs.filter_map(|(operation, request)| Some((operation, &**request.as_ref()?)))

@@ -109,7 +109,6 @@ impl FactStore {
     }
 
     /// Records later facts without their causes.
-    #[doc(hidden)]
     pub fn skip_causes(&mut self) {
         self.skips_causes = true;
     }
@@ -169,7 +168,6 @@ impl FactStore {
     }
 
     /// The time of a process's latest crash, and the newest fault on its machine at that time.
-    #[doc(hidden)]
     pub fn last_crash(&self, slot: Slot) -> Option<(SimTime, Option<FactId>)> {
         self.crashes.get(&slot).copied()
     }

@@ -25,7 +25,6 @@ impl LatencyHistogram {
     }
 
     /// The durations recorded since the snapshot `earlier`.
-    #[doc(hidden)]
     #[must_use]
     pub fn since(&self, earlier: &LatencyHistogram) -> LatencyHistogram {
         let before = |bucket| earlier.buckets.get(bucket).copied().unwrap_or(0);

@@ -60,10 +60,9 @@ mod causal_chain;
 mod causal_graph;
 mod command_runs;
 mod committed_state;
-#[doc(hidden)]
 pub mod election_log;
 mod endpoint_slice_index;
-#[expect(missing_docs, reason = "the checkers are re-exported as hidden")]
+#[expect(missing_docs, reason = "`prova` does not export the checkers")]
 mod etcd_checks;
 mod etcd_nospace_alarm;
 mod etcd_operation_history;
@@ -71,14 +70,12 @@ mod etcd_prefix_counts;
 mod fact_fields;
 mod facts;
 mod finished_requests;
-#[doc(hidden)]
 pub mod invalidation_journal;
 mod invariants;
 mod json_trace;
 mod latency_histogram;
 mod message_log;
 mod notable_changes;
-#[doc(hidden)]
 pub mod object_outcomes;
 mod operating_cost;
 mod pod_counts_by_node;
@@ -88,7 +85,6 @@ mod reason_log;
 mod request_cpu_waits;
 mod request_network_paths;
 mod service_requests_per_second;
-#[doc(hidden)]
 pub mod step_log;
 mod stopped_leaders;
 mod timer_names;
@@ -98,16 +94,13 @@ mod written_volume_data;
 pub use audit_log::audit_event_to_json;
 pub use availability_stats::{Metrics, RequestCounts};
 pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
-#[doc(hidden)]
 pub use command_runs::CommandRun;
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
-#[doc(hidden)]
 pub use etcd_checks::{
     EtcdChecks, Evidence, InspectMember, LoadOutcomeCounts, LoadSamples, ObservedMemberState,
     StoreBaseline,
 };
 pub use etcd_checks::{PropertyViolation, Situation};
-#[doc(hidden)]
 pub use etcd_nospace_alarm::ETCD_FULL;
 pub use etcd_operation_history::{EtcdctlHistory, EtcdctlOperation};
 pub use etcd_prefix_counts::{PrefixCounts, PrefixStats};
@@ -121,7 +114,6 @@ pub use latency_histogram::LatencyHistogram;
 pub use message_log::{Delivery, LoggedCall, MessageLog};
 pub use operating_cost::OperatingCostTracker;
 pub use pod_counts_by_node::{PodCountsByNode, PodHealth, PodState, PodStateGroup, RequestTotals};
-#[doc(hidden)]
 pub use reason_log::{PodRequests, ReasonLog};
 pub use request_network_paths::{ClientRequestPaths, RequestPath, RequestPaths};
 pub use service_requests_per_second::{RequestsPerSecond, ResponseCounts};

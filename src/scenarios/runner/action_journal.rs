@@ -30,7 +30,6 @@ impl UserAction {
 }
 
 /// Groups consecutive steps into commands, because one typed command can send several requests.
-#[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct CommandStarts<'a> {
     last_request: Option<(SimTime, &'a str)>,
@@ -118,7 +117,6 @@ impl UserActions {
     }
 
     /// The actions from index `number` on, as entries of a scenario's `steps`.
-    #[doc(hidden)]
     pub fn steps_from(&self, number: usize) -> impl Iterator<Item = String> {
         self.iter_from(number).map(|(_, at, action)| format_step((at, action)))
     }

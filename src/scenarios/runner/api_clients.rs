@@ -59,13 +59,11 @@ impl OpenClientRequests {
     }
 
     /// Sets the typed command that the following writes are shown as. It must hold no secret.
-    #[doc(hidden)]
     pub fn set_typed_command(&mut self, command: Option<String>) {
         self.command = command;
     }
 
     /// Sets the latest time to which waiting for a write may advance the clock, because the client may time out then.
-    #[doc(hidden)]
     pub const fn set_deadline(&mut self, deadline: Option<SimTime>) {
         self.deadline = deadline;
     }

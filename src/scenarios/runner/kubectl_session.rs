@@ -115,13 +115,11 @@ impl KubectlSession {
     }
 
     /// Sets the language of the descriptions that `explain` prints. The default is English.
-    #[doc(hidden)]
     pub fn set_lang(&mut self, lang: Lang) {
         self.invocation.set_turkish(lang == Lang::Tr);
     }
 
     /// Sets the text that the command's writes are shown as. It must hold no secret.
-    #[doc(hidden)]
     pub fn set_typed_command(&mut self, command: String) {
         self.clients.set_typed_command(Some(command));
     }
@@ -132,7 +130,6 @@ impl KubectlSession {
     }
 
     /// Whether the command is meant to change an API object.
-    #[doc(hidden)]
     pub fn should_write(&self) -> bool {
         self.invocation.should_write()
     }

@@ -74,28 +74,22 @@ mod timeline;
 mod unfinished_drains;
 mod variation;
 mod verdict;
-#[doc(hidden)]
 pub mod written_data;
 
 pub use action_journal::{CommandStarts, UserAction, UserActions};
-#[doc(hidden)]
 pub use api_clients::{ClientOutput, OpenClientRequests};
 pub use cluster_spec::build_cluster_spec;
 pub use digest_recording::{
     CHECKPOINT_EVERY, Checkpoint, DigestDivergence, checkpoint, first_difference, record,
 };
 pub use etcd_properties::LeaderStability;
-#[doc(hidden)]
 pub use etcd_properties::describe_etcd_violation;
-#[doc(hidden)]
 pub use final_health::liveness_probes::container_with_unknown_probe_port;
-#[doc(hidden)]
 pub use final_health::pod_faults::exit_before_reboot;
 pub use final_health::{
     CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
     failed_commands, unhealthy_objects,
 };
-#[doc(hidden)]
 pub use final_health::{
     broken_routes::{ingress_matcher, route_backends},
     check_http_route,
@@ -117,46 +111,32 @@ pub use final_health_without_kubernetes::{
 };
 pub use fork::ForkChange;
 pub use incremental_seek::{PredicateSearch, SearchStatus, SeekTarget, TimelinePreview};
-#[doc(hidden)]
 pub use judge::{CpuDelay, SlowRequests};
 pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
-#[doc(hidden)]
 pub use kubectl_session::{KubectlProgress, KubectlSession};
-#[doc(hidden)]
 pub use missed_steps::MAY_MISS;
-#[doc(hidden)]
 pub use observed_value::{ObservedRequests, ObservedValue, OperandLabel, ReplicaCount};
 pub use operating_cost::OperatingCost;
 pub use parallel_map::each;
-#[doc(hidden)]
 pub use parallel_map::running_seed;
 pub use predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
-#[doc(hidden)]
 pub use predicate_evaluation::{Evaluation, access::find_grants, evaluate_predicate};
 pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };
-#[doc(hidden)]
 pub use replays::{Interruption, MAX_REPLAYED_EVENTS, Replays};
-#[doc(hidden)]
 pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
-#[doc(hidden)]
 pub use runtime::is_bare_word;
 pub use shrink::shrink;
 pub use state_diff::{ObjectDiffKind, ObjectDifference, compare, differing_fields};
 pub use sweep::{DistributionSummary, Sample, SweepResult, summarize_distribution, sweep};
 pub use sweep_measurements::{MEASURES, SweepMeasure, find_measure_by_name};
 pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
-#[doc(hidden)]
 pub use unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished_drains};
-#[doc(hidden)]
 pub use variation::{NumberedStep, Variation};
-#[doc(hidden)]
 pub use verdict::counterfactuals::PULL_TIME_FIELD;
-#[doc(hidden)]
 pub use verdict::empty_expectations::find_unknown_permission;
-#[doc(hidden)]
 pub use verdict::expectation_subject::{narrow_to_deciding_part, object_of, service_of};
 pub use verdict::{
     Assumption, Untested, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,

@@ -43,7 +43,6 @@ pub(super) use preconditions::Preconditions;
 pub(super) use retained_matches::RetainedMatches;
 
 /// The tag that allows a step to have no effect: in its `note`, or in a scenario's `notes` for all steps.
-#[doc(hidden)]
 pub const MAY_MISS: &str = "[may miss]";
 
 /// The title prefixes of the scenarios that storms (random fault runs) saved before [`MAY_MISS`] existed.

@@ -26,7 +26,6 @@ impl crate::Run {
 
 /// The seed that this thread is running, for the panic hook. Release builds do not unwind, so callers cannot
 /// add it afterwards.
-#[doc(hidden)]
 pub fn running_seed() -> Option<u64> {
     SEED.get()
 }

@@ -10,7 +10,6 @@ use crate::wire::Note;
 const COMMAND_PREFIX: &str = "kubectl drain ";
 
 /// A drain that is pending or has failed.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnfinishedDrain {
     /// The name of the drained node.
@@ -36,7 +35,6 @@ impl UnfinishedDrain {
 }
 
 /// The reason a drain has not completed.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DrainStatus {
     /// This PodDisruptionBudget blocks evictions, and kubectl keeps retrying.
@@ -48,7 +46,6 @@ pub enum DrainStatus {
 }
 
 /// Returns the pending or failed drains, considering only the latest drain of each node.
-#[doc(hidden)]
 pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
     let mut drains: Vec<UnfinishedDrain> = Vec::new();
     let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();

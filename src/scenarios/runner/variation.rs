@@ -91,7 +91,6 @@ impl Variation {
     }
 
     /// Starts the replay of `original` at time zero, with the same seed and another end time.
-    #[doc(hidden)]
     pub fn start_until(&self, original: &Run, until: SimTime) -> Option<Run> {
         let options = RunOptions { seed: Some(original.sim().seed()), observe: true };
         let plan = Plan { until, ..self.apply(original.plan()) };

@@ -46,7 +46,6 @@ use super::final_health::{
 use super::final_health_without_kubernetes::{HostFailure, host_failures};
 use super::judge::ExpectationOutcome;
 use super::missed_steps::StepFindings;
-use super::observed_value::ObservedValue;
 use super::run::Run;
 use super::unfinished_drains::{self, UnfinishedDrain};
 pub use assumptions::Assumption;
@@ -113,10 +112,8 @@ pub enum VerdictCause {
     /// A step had no effect, or an expectation had nothing to evaluate.
     Untested(Untested),
     /// An object failed or was lost, although the final state does not show it.
-    #[doc(hidden)]
     Past(Kind, ObjectKey, PastFailure),
     /// These static pods and DaemonSets are unhealthy only because a step took down their nodes.
-    #[doc(hidden)]
     DownWithNode(Vec<ObjectKey>),
 }
 

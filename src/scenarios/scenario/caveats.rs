@@ -12,7 +12,6 @@ pub(super) mod container_commands;
 pub(super) mod custom_resources;
 mod dump_comparison;
 pub(super) mod dump_controllers;
-#[doc(hidden)]
 pub mod failing_probes;
 mod host_volumes;
 mod impossible_mounts;
@@ -47,11 +46,8 @@ use crate::manifest::Manifest;
 use crate::syntax_tree::{SyntaxNode, Value};
 use object_index::ObjectIndex;
 
-#[doc(hidden)]
 pub use custom_resources::find_unsimulated_scaler;
-#[doc(hidden)]
 pub use predict_generated_secrets::missing_generated_secrets;
-#[doc(hidden)]
 pub use service_target_ports::{declares_port, seems_closed};
 
 /// How unsimulated behavior could change a verdict.
@@ -123,7 +119,6 @@ pub(super) fn find_caveats(
 
 /// Returns the caveats for these objects as if they were standalone manifests. Caveats that require the
 /// source text are omitted.
-#[doc(hidden)]
 pub fn find_object_caveats(catalog: &Catalog, objects: &[&Object]) -> Vec<Caveat> {
     collect_caveats(catalog, objects, &[], &[])
 }
@@ -273,20 +268,17 @@ impl Caveat {
     }
 
     /// Builds a caveat for an object from something that was discovered while the simulation ran.
-    #[doc(hidden)]
     pub fn about((kind, key): &(Kind, ObjectKey), field: &str, turn: CaveatKind) -> Caveat {
         let metadata = ObjectMeta::named(key.namespace.clone(), key.name.clone());
         Caveat::new(&Object::Stored(Unstructured { kind: *kind, metadata }.into()), field, turn)
     }
 
     /// The affected object.
-    #[doc(hidden)]
     pub fn subject(&self) -> &ObjectRef {
         &self.subject
     }
 
     /// Whether the caveat predicts a closed port or an endless Job. A run can verify both once pods exist.
-    #[doc(hidden)]
     pub fn is_prediction(&self) -> bool {
         self.turn == CaveatKind::Closed || self.field.ends_with("(∞)")
     }

@@ -52,7 +52,6 @@ fn generated_step_time(manifests: &[Manifest], index: usize) -> TimeSpan {
 const MAX_PREDICTED_TIME: TimeSpan = TimeSpan::mins(24 * 60);
 
 /// How long manifests run without a scenario.
-#[doc(hidden)]
 pub fn default_duration(catalog: &Catalog, objects: &mut dyn Iterator<Item = &Object>) -> TimeSpan {
     let predicted = objects.filter_map(|object| last_predicted_event(catalog, object)).max();
     DEFAULT_DURATION.max(predicted.map(|span| span + SETTLE_TIME).unwrap_or_default())
@@ -133,14 +132,12 @@ fn cron_job_trigger_step(object: &Object, at: TimeSpan) -> Option<Step> {
 }
 
 /// If the step is the trial Job of a CronJob, which Prova generated, returns that CronJob.
-#[doc(hidden)]
 pub fn trial_of<'p>(plan: &Plan, step: &'p PlannedStep) -> Option<&'p ObjectRef> {
     let Action::CreateJob(CreateJob { from }) = &step.action.value else { return None };
     (plan.expects_health && from.span == Span::default()).then_some(&from.value)
 }
 
 /// The least time that a pod takes to complete, by its commands and the declared `runs_for` of its images.
-#[doc(hidden)]
 pub fn predicted_duration(cluster: &ClusterPlan, spec: &PodSpec) -> TimeSpan {
     let (meta, mut init, mut main) = (ObjectMeta::default(), TimeSpan::ZERO, TimeSpan::ZERO);
     for (container, index) in spec.init_containers.iter().chain(&*spec.containers).zip(0..) {
@@ -339,7 +336,6 @@ fn has_idle_pods_only(object: &Object, all: &ObjectIndex<'_>) -> bool {
 }
 
 /// If `predicate` is the default expectation for a Job, returns that Job.
-#[doc(hidden)]
 pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
     let Predicate::Any(parts) = predicate else { return None };
     let Predicate::All(progressing) = parts.last()? else { return None };

@@ -15,7 +15,6 @@ pub fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)> {
 }
 
 /// The object that an expectation refers to, if any.
-#[doc(hidden)]
 pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
     match expectation {
         Expectation::Always(spec) => referenced_object(&spec.that),
@@ -31,7 +30,6 @@ pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
 }
 
 /// The namespace and name of the Service whose endpoints an expectation checks.
-#[doc(hidden)]
 pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
     let Expectation::Settles(settles) = expectation else { return None };
     let Predicate::Endpoints(spec) = &settles.that else { return None };

@@ -117,7 +117,6 @@ pub fn with_nodes(text: &str, count: u32) -> Option<String> {
 }
 
 /// The span of the value of a top-level field.
-#[doc(hidden)]
 pub fn field_span(text: &str, name: &str) -> Option<Span> {
     Some(find_field(&parse_tree(text)?, name)?.span)
 }
@@ -202,7 +201,6 @@ pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
 
 /// Replaces each manifest path of the scenario in the file `old`. `reference` gets the path as resolved against `old`.
 /// Returns `None` if the text is not a scenario.
-#[doc(hidden)]
 pub fn map_paths(text: &str, old: &str, reference: &dyn Fn(&str) -> String) -> Option<String> {
     let text = strip_bom(text);
     let root = parse_tree(text)?;

@@ -42,14 +42,10 @@ pub mod context;
 pub mod default_scenario;
 pub mod dump;
 pub mod expect;
-#[doc(hidden)]
 pub mod expectation_subjects;
 pub mod faults;
-#[doc(hidden)]
 pub mod generated_names;
-#[doc(hidden)]
 pub mod ignored_objects;
-#[doc(hidden)]
 pub mod inline_manifests;
 pub mod insert_source_entry;
 pub mod load;
@@ -74,7 +70,6 @@ use prova_syntax::lookalike_characters;
 pub use prova_syntax::{
     diagnostic, did_you_mean, render_diagnostics, ron, source, syntax_tree, yaml,
 };
-#[doc(hidden)]
 pub use prova_syntax::{format_version, limits, normalize_windows_paths, text_encoding};
 
 /// The commented starter scenario that `prova new` writes.

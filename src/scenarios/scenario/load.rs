@@ -37,11 +37,8 @@ use crate::syntax_tree::spanned::Spanned;
 use crate::{caveats, check, default_scenario, manifest, overrides, ron};
 
 pub use fragments::{parse_action, parse_action_with_objects, parse_live_action, parse_predicate};
-#[doc(hidden)]
 pub use loaded_dump::LoadedDump;
-#[doc(hidden)]
 pub use rendered_charts::assumed_definitions;
-#[doc(hidden)]
 pub use step_examples::add_step_examples;
 
 /// The result of a load: the value, if there were no errors, and all diagnostics.
@@ -113,7 +110,6 @@ pub fn classify_manifest_name(name: &str) -> Option<bool> {
 }
 
 /// Whether the text starts with an attribute or a parenthesis, ignoring comments.
-#[doc(hidden)]
 pub fn looks_like_scenario(text: &str) -> bool {
     let mut rest = text.trim_start_matches('\u{feff}').trim_start();
     while let Some((open, close)) =

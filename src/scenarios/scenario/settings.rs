@@ -15,7 +15,6 @@
 
 mod conflicts;
 mod list_valued_flags;
-#[doc(hidden)]
 pub mod printed_catalog;
 mod resolve_assignments;
 mod upstream_flag_list;
@@ -39,7 +38,6 @@ pub(crate) use resolve_assignments::{
     EffectiveSetting, ScenarioSettings, effective_settings, engine_values, is_known_setting,
     override_setting, resolve, split_assignment,
 };
-#[doc(hidden)]
 pub use resolve_assignments::{assign_setting, check_assignment};
 
 /// A configurable setting of a component.

@@ -133,7 +133,6 @@ fn manifest_reference(name: &str, manifest: &str, sources: &dyn Sources) -> Opti
 }
 
 /// Moves a generated step of a scenario from [`scenario_source`] to another time.
-#[doc(hidden)]
 pub fn with_step_time(text: &str, step: &PlannedStep, at: SimTime) -> Option<String> {
     let moved = format_step(&PlannedStep { at, ..step.clone() })?;
     Some(text.replacen(format_step(step)?.trim(), moved.trim(), 1))

@@ -10,7 +10,6 @@ use crate::simulation_texts::{Lang, LocalizedText};
 use crate::source::SourceLocation;
 
 /// The name of the argument that holds an example of correct input, with which the help text ends.
-#[doc(hidden)]
 pub const EXAMPLE_ARG: &str = "correct_example";
 const EXAMPLE: LocalizedText =
     LocalizedText { tr: "örnek: {correct_example}", en: "example: {correct_example}" };

@@ -43,7 +43,6 @@ pub fn find_similar_words<'a>(
 
 /// Returns the three candidates that are nearest to `word`, even if none is similar. Similar ones come first,
 /// and then those that share a part with it, as `drain` does with `node_drain`.
-#[doc(hidden)]
 pub fn find_nearest_words<'a>(word: &str, candidates: &[&'a str]) -> Vec<&'a str> {
     let similar = find_similar_words(word, candidates.iter().copied());
     let folded: String = fold_case_and_diacritics(word).chars().take(80).collect();

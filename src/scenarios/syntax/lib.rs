@@ -21,18 +21,13 @@ use prova_simulation_texts as simulation_texts;
 
 pub mod diagnostic;
 pub mod did_you_mean;
-#[doc(hidden)]
 pub mod format_version;
-#[doc(hidden)]
 pub mod limits;
-#[doc(hidden)]
 pub mod lookalike_characters;
-#[doc(hidden)]
 pub mod normalize_windows_paths;
 pub mod render_diagnostics;
 pub mod ron;
 pub mod source;
 pub mod syntax_tree;
-#[doc(hidden)]
 pub mod text_encoding;
 pub mod yaml;

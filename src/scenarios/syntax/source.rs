@@ -187,7 +187,6 @@ impl SourceFile {
     }
 
     /// Returns the 1-based line number of a byte offset without computing the column.
-    #[doc(hidden)]
     pub fn line_of(&self, byte: usize) -> usize {
         self.line_starts.partition_point(|start| *start <= byte)
     }

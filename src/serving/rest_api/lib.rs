@@ -64,13 +64,10 @@ use prova_kernel::Sim;
 use prova_scenario::Plan;
 
 pub use api_server_reachability::is_listening;
-#[doc(hidden)]
 pub use audited_reads::audit_read;
 pub use auth::kubeconfig_users;
-#[doc(hidden)]
 pub use derived::derive_endpoints;
 pub use journaled_requests::{InFlight, PreparedWrite, prepare};
-#[doc(hidden)]
 pub use read::selects;
 pub use request_pipeline::handle;
 pub use write::{CompletedWrite, parse_documents};

@@ -42,20 +42,16 @@ mod scenario_runs;
 mod site;
 
 // Re-export these modules so that their public paths do not depend on the folder layout.
-#[doc(hidden)]
 pub use checks::own_chapter_check::{ChapterFindings, check_own_chapter};
 pub use checks::{
     chapter_structure_check, claim_verification, hardcoded_number_check, topic_coverage,
 };
 pub use illustrations::{dashboard_view_tables, sequence_diagram, static_cluster_picture};
-#[doc(hidden)]
 pub use illustrations::{distribution_figures, figure_stills};
 pub use languages::turkish_numbers;
-#[doc(hidden)]
 pub use loading::page_selection;
 pub use loading::{chapter_ron_schema, directive_parser, embedded_sources, source_loader};
 pub use page_html::{directive_expansion, interactive_widgets, quiz_html, worksheet};
-#[doc(hidden)]
 pub use scenario_runs::kubectl_transcripts;
 pub use scenario_runs::{animation_model, run_cache, scenario_input_values, scenario_measurements};
 #[cfg(feature = "book")]

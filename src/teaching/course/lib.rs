@@ -27,14 +27,11 @@ use prova_simulation_texts::{self as simulation_texts, texts};
 use prova_wire as wire;
 
 mod assets;
-#[doc(hidden)]
 pub mod exam;
 mod exercises;
 mod grader;
 mod lessons;
-#[doc(hidden)]
 pub mod practice;
-#[doc(hidden)]
 pub mod review;
 mod saved_progress;
 mod solution_rules;
@@ -43,28 +40,20 @@ mod solution_rules;
 pub use assets::{
     course_note_corrections, embedded_assets, ron_loader, scenario_translations, topic_to_run_table,
 };
-#[doc(hidden)]
 pub use assets::{glossary, notes_appendix, recaps, short_course};
 pub use exercises::{
     exercise_author_checks, exercise_schema, exercise_translation, learner_answers,
     solution_variants,
 };
-#[doc(hidden)]
 pub use exercises::{exercise_revision, incident_journal, typed_answers};
-#[doc(hidden)]
 pub use grader::{answer_recheck, grading_seeds, grading_texts};
 pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
-#[doc(hidden)]
 pub use lessons::lesson_positions::former_bookmarks;
-#[doc(hidden)]
 pub use lessons::{block_commands, figure_steps, script_end};
 pub use lessons::{chapter, quiz};
-#[doc(hidden)]
 pub use lessons::{chapter_time, optional_sections, plain_notes};
-#[doc(hidden)]
 pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene_marks};
 pub use saved_progress::{learner_progress, progress_recovery};
-#[doc(hidden)]
 pub use saved_progress::{lesson_progress, shown_solutions};
 
 pub use exercises::exercise_schema::{Exercise, localized_exercise};

@@ -7,11 +7,9 @@ mod labelled;
 mod svg;
 mod terminal;
 
-#[doc(hidden)]
 pub use labelled::{render_labelled_svg, render_quantile_table};
 pub use svg::{SVG_SIGNATURE, render_svg};
 pub use terminal::render_terminal;
-#[doc(hidden)]
 pub use terminal::render_terminal_curves;
 
 use crate::runner::{DistributionSummary, summarize_distribution};

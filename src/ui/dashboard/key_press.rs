@@ -53,7 +53,6 @@ pub struct KeyPress {
     pub ctrl: bool,
 }
 
-#[doc(hidden)]
 impl From<KeyPress> for EditKey {
     fn from(press: KeyPress) -> EditKey {
         match press.key {

@@ -60,14 +60,11 @@ pub mod color_palette;
 pub mod default_key_bindings;
 pub mod effective_keymap;
 pub mod exercise_panel;
-#[doc(hidden)]
 pub mod fault_toggles;
 pub mod flow_diagram_model;
-#[doc(hidden)]
 pub mod hosting;
 pub mod key_bindings_parser;
 pub mod key_press;
-#[doc(hidden)]
 pub mod lesson_card;
 pub mod lesson_panel;
 mod lesson_prose;
@@ -75,9 +72,7 @@ pub mod notable_facts;
 pub mod page_model;
 pub mod picture;
 pub mod plain_text_renderer;
-#[doc(hidden)]
 pub mod scene_frames;
-#[doc(hidden)]
 pub mod scene_items;
 pub mod screen_export;
 pub mod screen_model;

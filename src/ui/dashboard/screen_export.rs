@@ -95,7 +95,6 @@ pub fn export_svg(screen: &Screen, theme: &Theme) -> String {
 
 /// Exports screens as a looping SVG animation. Each screen is paired with its duration in milliseconds. If
 /// the viewer has disabled animations, only the last screen is shown.
-#[doc(hidden)]
 pub fn export_animation(screens: &[(Screen, usize)], theme: &Theme) -> String {
     let Some((last, _)) = screens.last() else { return String::new() };
     let is_shape =

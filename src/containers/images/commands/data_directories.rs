@@ -18,7 +18,6 @@ const OTHER_SERVERS: [&str; 3] = ["mongod", "influxd", "cassandra"];
 
 /// The directories for a database's data, or `None` for another program. The list is empty if a setting moves the
 /// data to an unknown place.
-#[doc(hidden)]
 pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<String>> {
     let program = catalog.mirrored(&container.image);
     let volumes = catalog.image_volumes(&container.image);
@@ -42,7 +41,6 @@ pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<
 }
 
 /// Whether the rules about the versions and the sharing of a database's data apply to a container.
-#[doc(hidden)]
 pub fn has_database_files(catalog: &Catalog, container: &Container) -> bool {
     let program = catalog.mirrored(&container.image);
     match &program.data_directory {
@@ -54,7 +52,6 @@ pub fn has_database_files(catalog: &Catalog, container: &Container) -> bool {
 /// The directory that the option `-D` or `data_directory` gives PostgreSQL, unless that is known to be `PGDATA`.
 ///
 /// Source: docker-library/postgres:docker-entrypoint.sh runs `initdb` only for `PGDATA`.
-#[doc(hidden)]
 pub fn uninitialized_data_directory<'c>(
     catalog: &Catalog,
     container: &'c Container,
@@ -77,7 +74,6 @@ pub fn uninitialized_data_directory<'c>(
 }
 
 /// Whether a container starts a database's server, and not a client or a script.
-#[doc(hidden)]
 pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
     let program = catalog.mirrored(&container.image);
     if program.volumes.is_empty() && program.data_directory.is_none() {
@@ -95,7 +91,6 @@ pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
 ///
 /// Source: PostgreSQL's `ValidatePgVersion` compares the major release, and nothing else.
 /// Simplified: other databases are assumed to accept a later version with the same first number. Some accept more.
-#[doc(hidden)]
 pub fn can_read_data_of(catalog: &Catalog, image: &str, writer: &str) -> bool {
     let (major, minor) = database_version(tag(image));
     let (old_major, old_minor) = database_version(tag(writer));

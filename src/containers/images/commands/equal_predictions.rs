@@ -18,7 +18,6 @@ fn probes(container: &Container) -> impl Iterator<Item = &Probe> {
 impl ContainerImage<'_> {
     /// Whether the image and the security context lead to the same predictions as those of `old`. `files` holds the
     /// known content of the mounted ConfigMaps and Secrets.
-    #[doc(hidden)]
     pub fn is_predicted_like(&self, old: &ContainerImage<'_>, files: &[String]) -> bool {
         self.has_privileges_of(old)
             && self.answers_like(old)

@@ -75,7 +75,6 @@ const INTERPRETERS: [Interpreter; 5] = [
 ];
 
 /// Whether a program, such as `/usr/bin/python3.12`, runs scripts that are not simulated.
-#[doc(hidden)]
 pub fn is_interpreter(path: &str) -> bool {
     Interpreter::find(path).is_some()
 }

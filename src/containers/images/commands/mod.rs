@@ -61,43 +61,31 @@ use crate::container_index::ContainerIndex;
 use crate::crash::Crash;
 use crate::kernel::Span;
 
-#[doc(hidden)]
 pub use busybox_httpd::httpd_response;
-#[doc(hidden)]
 pub use contacted_hosts::classify_host;
-#[doc(hidden)]
 pub use data_directories::{
     can_read_data_of, data_directories, has_database_files, is_database_server,
     uninitialized_data_directory,
 };
 use environment::Environment;
-#[doc(hidden)]
 pub use environment::{expand_references, variable_value};
 pub use failures::failures_after_startup::runtime_probe_failure;
-#[doc(hidden)]
 pub use file_effects::allow_unknown_files;
 use filesystem::container_filesystem::ContainerFs;
-#[doc(hidden)]
 pub use filesystem::container_image::{ContainerImage, Launch, MainProgram, is_plain_sleep};
 pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
     may_override_ports,
 };
-#[doc(hidden)]
 pub use interpreters::is_interpreter;
 pub use listeners::known_health_ports::{is_port_opened_by_options, is_serving_health_checks};
 pub use listeners::localhost_bound_servers::is_bound_only_to_localhost;
-#[doc(hidden)]
 pub use listeners::localhost_bound_servers::{LoopbackBind, is_loopback};
 pub use listeners::probe_responses::known_probe_failure;
-#[doc(hidden)]
 pub use listeners::server_arguments::with_predicted_server;
 pub(crate) use listeners::server_arguments::words_outside_script;
-#[doc(hidden)]
 pub use prova_shell::limits;
-#[doc(hidden)]
 pub use script_programs::{ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
-#[doc(hidden)]
 pub use server_settings::{ServerSettings, has_port_variable};
 pub use service_env_vars::ServiceLinks;
 pub use stress_resource_usage::StressLoad;
@@ -250,7 +238,6 @@ pub fn predict_behavior_with_links(
 }
 
 /// Whether a container's command runs in the simulated shell.
-#[doc(hidden)]
 pub fn is_script(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {
     ContainerFs::new(catalog, spec, index)
         .is_some_and(|fs| fs.main_program() == MainProgram::Script)
@@ -258,7 +245,6 @@ pub fn is_script(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bo
 
 /// Whether a container runs the official nginx image with a custom configuration, which the simulation
 /// parses.
-#[doc(hidden)]
 pub fn has_nginx_configuration(catalog: &Catalog, container: &crate::api::Container) -> bool {
     crate::models::nginx::image_files::is_customized(container)
         && catalog.mirrored(&container.image).is(crate::ProgramModel::Nginx)
@@ -267,7 +253,6 @@ pub fn has_nginx_configuration(catalog: &Catalog, container: &crate::api::Contai
 impl CommandBehavior {
     /// The initial behavior of a script: it listens on no port, and runs until the simulated shell reports
     /// its exit.
-    #[doc(hidden)]
     pub fn of_script() -> Self {
         exits_without_command::endless_behavior()
     }
@@ -275,7 +260,6 @@ impl CommandBehavior {
 
 /// The maximum number of log lines in a termination message.
 /// Source: kubernetes/kubernetes:pkg/kubelet/container/runtime.go `MaxContainerTerminationMessageLogLines`.
-#[doc(hidden)]
 pub const MAX_MESSAGE_LINES: usize = 80;
 
 /// A container's termination message: the end of its termination message file, or else the end of the given
@@ -283,7 +267,6 @@ pub const MAX_MESSAGE_LINES: usize = 80;
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/container/runtime.go `MaxContainerTerminationMessageLength`,
 /// `MaxContainerTerminationMessageLogLength`.
-#[doc(hidden)]
 pub fn termination_message(file: &[u8], log: &[u8]) -> Option<Str> {
     let (bytes, max_bytes) = if file.is_empty() { (log, 2048) } else { (file, 4096) };
     let message = String::from_utf8_lossy(&bytes[bytes.len().saturating_sub(max_bytes)..]);
@@ -332,7 +315,6 @@ pub fn predict_exec(
 pub const TERMINATED: i32 = 143;
 
 /// Whether the container shares the PID namespace of the pod or the node.
-#[doc(hidden)]
 pub fn has_shared_pid_namespace(spec: &PodSpec) -> bool {
     ["shareProcessNamespace", "hostPID"]
         .iter()

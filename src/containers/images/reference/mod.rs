@@ -5,12 +5,10 @@
 mod popular_images;
 mod validate_image_reference;
 
-#[doc(hidden)]
 pub use popular_images::{is_unverified, nonexistent_image_error};
 pub use validate_image_reference::validate_reference;
 
 /// Why an image cannot be pulled.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PullErrorKind {
     NoRepository,
@@ -29,7 +27,6 @@ pub enum PullErrorKind {
 }
 
 /// A failed pull, with containerd's error message.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PullError {
     pub kind: PullErrorKind,
@@ -132,7 +129,6 @@ const DOCKER_HUB_HOSTS: [&str; 4] = ["", "docker.io", "index.docker.io", "regist
 const ACCESS_DENIED: &str = "pull access denied, repository does not exist or may require authorization: \
     server message: insufficient_scope: authorization failed";
 
-#[doc(hidden)]
 pub const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
 
 /// Tags that most official images have.

@@ -72,7 +72,6 @@ const USUAL_VERSION_PART: u32 = 50;
 
 /// Whether the image can be pulled although nothing suggests that it exists. It probably exists if it is a
 /// popular image in a version up to the newest known one, or the `latest` of an image in the catalog.
-#[doc(hidden)]
 pub fn is_unverified(catalog: &Catalog, image: &str) -> bool {
     if nonexistent_image_error(image).is_some() || permanent_pull_error(image).is_some() {
         return false;
@@ -88,7 +87,6 @@ pub fn is_unverified(catalog: &Catalog, image: &str) -> bool {
 }
 
 /// Returns the error if the reference misspells a popular image or has an implausible tag.
-#[doc(hidden)]
 pub fn nonexistent_image_error(image: &str) -> Option<PullError> {
     if image == MISSING_TUTORIAL_IMAGE {
         return Some(PullErrorKind::NoTag.with_message(format!("{image}: not found")));

@@ -73,7 +73,6 @@ pub fn is_portless(catalog: &Catalog, container: &Container, port: i32) -> bool 
 }
 
 /// Whether the catalogue lists the ports of an image.
-#[doc(hidden)]
 pub fn has_catalogued_ports(catalog: &Catalog, image: &Str) -> bool {
     let unconfigured = Container { image: image.clone(), ..Container::default() };
     commands::known_ports(catalog, &unconfigured).is_some()
@@ -82,7 +81,6 @@ pub fn has_catalogued_ports(catalog: &Catalog, image: &Str) -> bool {
 /// Whether `port` is open only if some setting moves a known image's server there, although nothing names it.
 /// `texts` holds the content of the mounted files, and the container's variables must be resolved. A declared port
 /// is no evidence, because no program reads it.
-#[doc(hidden)]
 pub fn is_port_assumed(
     catalog: &Catalog,
     container: &Container,

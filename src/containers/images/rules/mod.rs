@@ -11,7 +11,6 @@ mod tests;
 pub(crate) mod unknown_options;
 
 pub use default_image_user::default_user;
-#[doc(hidden)]
 pub use listening_ports::{has_catalogued_ports, is_port_assumed};
 pub use listening_ports::{is_listening_on, is_portless, probe_host, probe_port};
 pub use resource_estimates::{estimate_memory_bytes, extra_startup_time, pretouched_heap_bytes};

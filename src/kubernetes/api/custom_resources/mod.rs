@@ -48,9 +48,7 @@ use super::validation::FieldError;
 
 pub use crd_update_validation::validate_crd_update;
 pub(super) use crd_validation::validate_crd;
-#[doc(hidden)]
-pub use normalization::prune_and_default;
-#[doc(hidden)]
+pub use normalization::prune_and_default_json;
 pub use scale_subresource::ScalePaths;
 
 /// The fields that every object has, regardless of its schema.
@@ -59,7 +57,6 @@ const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 /// The finalizer that keeps a deleted CRD until its objects are gone.
 ///
 /// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/v1/types.go.
-#[doc(hidden)]
 pub const CLEANUP_FINALIZER: super::Str =
     arcstr::literal!("customresourcecleanup.apiextensions.k8s.io");
 
@@ -97,7 +94,7 @@ pub fn prune_and_default(definition: &Unstructured, object: &mut Object) -> Vec<
     let Some(schema) = find_schema(definition, object) else { return Vec::new() };
     let mut json = object.to_json();
     let before = json.clone();
-    let unknown = normalization::prune_and_default(&mut json, schema);
+    let unknown = normalization::prune_and_default_json(&mut json, schema);
     let Object::Stored(stored) = object else { return unknown };
     let is_custom = |name: &&String| !META_FIELDS.contains(&name.as_str());
     let (Json::Object(old), Json::Object(new)) = (&before, &json) else { return unknown };

@@ -6,6 +6,8 @@
 //! persistent_volume_claims,registry}.go; kubernetes/apiserver:pkg/quota/v1/generic/evaluator.go,
 //! pkg/admission/plugin/resourcequota/controller.go.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use serde::Deserialize;
 
 use crate::kernel::{OrderedMap, OrderedSet, Span};
@@ -279,7 +281,6 @@ impl ResourceQuota {
 }
 
 /// Why a quota rejects an object. Each value is a list of resources.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QuotaViolation {
     Unspecified(String),

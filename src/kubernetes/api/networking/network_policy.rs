@@ -164,7 +164,6 @@ impl PolicyRules {
     }
 
     /// Whether an egress rule allows this port on at least one address outside the cluster.
-    #[doc(hidden)]
     pub fn allows_some_external_address(&self, port: &DestinationPort<'_>) -> bool {
         self.egress.iter().flatten().any(|rule| {
             let peers = rule.peers.as_deref().unwrap_or_default();

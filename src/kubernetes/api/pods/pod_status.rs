@@ -169,11 +169,9 @@ pub struct ContainerStateTerminated {
 
 impl ContainerStateTerminated {
     /// The reason that containerd gives a container whose process it no longer finds, as after a reboot.
-    #[doc(hidden)]
     pub const UNKNOWN: Str = arcstr::literal!("Unknown");
 
     /// Whether a reboot ended the container. Such an exit says nothing about its program.
-    #[doc(hidden)]
     pub fn is_unknown_exit(&self) -> bool {
         self.reason == Self::UNKNOWN
     }

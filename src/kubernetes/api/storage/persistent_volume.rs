@@ -33,7 +33,6 @@ const ACCESS_MODES: [&str; 4] =
 pub const PROVISIONED_BY: Str = arcstr::literal!("pv.kubernetes.io/provisioned-by");
 
 /// The annotation that indicates that a volume or claim was bound by a controller rather than by the user.
-#[doc(hidden)]
 pub const BOUND_BY_CONTROLLER: Str = arcstr::literal!("pv.kubernetes.io/bound-by-controller");
 
 /// The phase of a new volume or claim.

@@ -86,7 +86,6 @@ use super::Object;
 
 pub use field_error::{ErrorType, FieldError};
 pub use older_version_rules::{ValidationGates, validate_for_older_version};
-#[doc(hidden)]
 pub use pods::ephemeral_containers::validate_ephemeral_containers;
 pub use pods::pod_resize::validate_resize;
 pub use pods::security_annotations::APP_ARMOR;

@@ -20,7 +20,6 @@ use prova_api::{Kind, Quantity, json_deserializer};
 use serde_json::Value;
 
 pub use self::decode::{decode_object, find_unsupported_value, keep_lost_pointers};
-#[doc(hidden)]
 pub use self::decode::{null_item_value, trim_quantity};
 pub use self::stored_spelling::{use_stored_defaults, use_stored_spelling};
 use crate::schema::builtin_type_table::{BuiltinType, StructField};

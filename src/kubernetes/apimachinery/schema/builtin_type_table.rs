@@ -152,7 +152,6 @@ impl StructField {
     }
 
     /// Whether an absent field has the zero value of its type, such as 0 or `false`.
-    #[doc(hidden)]
     pub fn is_zero_when_omitted(&self) -> bool {
         !self.is_pointer() && self.server_default.is_none()
     }

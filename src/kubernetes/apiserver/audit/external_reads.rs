@@ -13,7 +13,6 @@ use super::super::auth::authenticate::{AuthContext, UserIdentity, authenticate_l
 use super::{AuditAttributes, describe_allowing_binding, new_audit_event};
 
 /// A `get`, `list` or `watch` that the REST layer has answered.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct ExternalRead {
     /// The audit ID.
@@ -30,13 +29,11 @@ pub struct ExternalRead {
 
 impl ApiServer {
     /// Whether the server has an audit policy.
-    #[doc(hidden)]
     pub fn is_audited(&self) -> bool {
         !self.config.audit.rules.is_empty()
     }
 
     /// Returns the audit events that the policy requires for a read, one for each stage.
-    #[doc(hidden)]
     pub fn audit_external_read(
         &self,
         now: SimTime,

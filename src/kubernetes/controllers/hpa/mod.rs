@@ -56,7 +56,6 @@ use super::informers::InformerEvent;
 pub use config::Config;
 use desired_replicas::{ABLE_TO_SCALE, SCALING_ACTIVE, ScaleDecision, ScalingHistory, TargetState};
 use replica_calculator::{CalculatorContext, Tolerances};
-#[doc(hidden)]
 pub use replicas_from_resource_metrics::missing_request;
 use scale_target::{TargetScale, get_scale};
 use scaling_behavior::BehaviorRules;

@@ -26,7 +26,6 @@ pub trait PodSelector {
     fn names(&self, key: &str) -> bool;
     /// Returns the labels and expressions that every matching pod must satisfy. They are used to look up pods
     /// in an index.
-    #[doc(hidden)]
     fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
         None
     }

@@ -26,7 +26,6 @@ use crate::wire::decision_reasons::ReasonNote;
 /// The base processing time of a sync.
 ///
 /// Simplified: all controllers use the same typical value.
-#[doc(hidden)]
 pub const SYNC_TIME: Span = Span::millis(1);
 
 /// The simulated processing time for `key`.

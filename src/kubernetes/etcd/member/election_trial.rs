@@ -40,19 +40,16 @@ impl LeaderCrashTrial {
 
 impl Member {
     /// Returns whether this member is running a trial of the leader election benchmark.
-    #[doc(hidden)]
     pub fn is_in_trial(&self) -> bool {
         self.trial.is_some()
     }
 
     /// Returns the Raft term in which this member last crashed as part of the leader election benchmark.
-    #[doc(hidden)]
     pub fn trial_crash_term(&self) -> Option<u64> {
         self.faults.trial_crash_term
     }
 
     /// The leader last reported to observers. During an fsync, the Raft node may know a newer one.
-    #[doc(hidden)]
     pub fn reported_leader(&self) -> Option<NodeId> {
         self.leader
     }

@@ -20,7 +20,6 @@ const NO_SPACE: &str = "failed to save Raft hard state and entries: no space lef
 const BAD_CHECKSUM: &str = "failed to read WAL, cannot be repaired: walpb: crc mismatch";
 
 /// A fault to set or clear on a member's host.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberFault {
     /// Makes the clock run faster or slower, in parts per million. If both values are zero, the clock does
@@ -78,7 +77,6 @@ pub(super) struct DelayedMessages {
 
 impl Member {
     /// Sets or clears a fault, even if the process is down.
-    #[doc(hidden)]
     pub fn strike(&mut self, fault: MemberFault, now: SimTime) {
         match fault {
             MemberFault::ClockDrift { faster, slower } => {
@@ -104,7 +102,6 @@ impl Member {
 
     /// Makes the member report the outcome of a fault as that of the event `origin`. With [`EventId::NONE`], it
     /// stops reporting.
-    #[doc(hidden)]
     pub const fn track_fault(&mut self, fault: MemberFault, origin: EventId) {
         let origins = &mut self.faults.origins;
         match fault {
@@ -120,7 +117,6 @@ impl Member {
     }
 
     /// Like [`Member::track_fault`], for a changed fsync latency.
-    #[doc(hidden)]
     pub const fn track_slow_disk(&mut self, origin: EventId) {
         self.faults.origins.slow_disk = origin;
     }
@@ -233,13 +229,11 @@ impl Member {
     }
 
     /// Whether a copy of the current data directory was saved.
-    #[doc(hidden)]
     pub fn has_saved_disk_copy(&self) -> bool {
         self.old_disk.is_some()
     }
 
     /// Replaces the data directory with the saved copy. The process must be down.
-    #[doc(hidden)]
     pub fn restore_disk_copy(&mut self) {
         let Some(mut old) = self.old_disk.take() else { return };
         old.disk.set_fsync(self.disk.fsync());

@@ -179,7 +179,6 @@ impl Member {
     }
 
     /// Snapshots and compacts the whole log, so that a new member receives a snapshot.
-    #[doc(hidden)]
     pub fn cut_log(&mut self) {
         let applied = self.disk.consistent_index();
         self.node.create_snapshot(applied, None);
@@ -194,7 +193,6 @@ impl Member {
 
     /// Creates a replacement for this member, which joins the cluster with the Raft ID `id` and an empty data
     /// directory.
-    #[doc(hidden)]
     #[must_use]
     pub fn joining(&self, id: NodeId) -> Self {
         let mut member = self.with_empty_data_dir();

@@ -112,14 +112,12 @@ impl Member {
     }
 
     /// Whether the process has exited on its own, or is about to.
-    #[doc(hidden)]
     #[inline]
     pub fn has_exited(&self) -> bool {
         self.removed || self.exit.is_some()
     }
 
     /// Whether the member is transferring leadership before shutdown.
-    #[doc(hidden)]
     pub fn is_stopping(&self) -> bool {
         self.transferee.is_some()
     }

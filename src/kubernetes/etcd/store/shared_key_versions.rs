@@ -163,7 +163,6 @@ impl KeyVersions {
     }
 
     /// The key-value pairs in `range` at an uncompacted revision, in key order.
-    #[doc(hidden)]
     pub fn range_at<'a>(
         &'a self,
         range: &'a KeyRange,
@@ -173,13 +172,11 @@ impl KeyVersions {
     }
 
     /// A key's version at an uncompacted revision.
-    #[doc(hidden)]
     pub fn get_at(&self, key: &str, revision: Revision) -> Option<&Arc<KeyValue>> {
         self.index.get_at(key, revision)
     }
 
     /// All changes since an uncompacted revision, in order. Deletions appear as tombstones.
-    #[doc(hidden)]
     pub fn changes_since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
         self.history.changes_since(revision)
     }

@@ -221,7 +221,6 @@ impl Kubelet {
     }
 
     /// Names a running container of the pod whose liveness probe has only ever failed, or is killing it.
-    #[doc(hidden)]
     pub fn failing_liveness_probe(&self, pod: Uid) -> Option<Str> {
         let worker = self.pods.get(&pod)?;
         let index = worker.container_indexes().find(|index| {
@@ -233,13 +232,11 @@ impl Kubelet {
     }
 
     /// Whether the kubelet knows of this pod.
-    #[doc(hidden)]
     pub fn has_pod(&self, pod: Uid) -> bool {
         self.pods.contains_key(&pod)
     }
 
     /// Whether a container runs and has passed its probes, even if the pod's status does not say so yet.
-    #[doc(hidden)]
     pub fn is_container_ready(&self, pod: Uid, name: &str) -> bool {
         let Some(worker) = self.pods.get(&pod) else { return false };
         worker.container_indexes().any(|index| {

@@ -212,7 +212,6 @@ impl Kubelet {
     }
 
     /// Whether the static pod directory has the manifest of this mirror pod.
-    #[doc(hidden)]
     pub fn has_manifest(&self, pod: &ObjectKey) -> bool {
         self.manifests.contains_key(pod)
     }

@@ -50,7 +50,6 @@ pub(super) fn strip_tag(image: &str) -> &str {
 
 /// Whether a fault's `pattern` matches `image`. A name without a tag matches all tags, and a trailing `*`
 /// matches by prefix. An untagged image has the tag `latest`.
-#[doc(hidden)]
 pub fn matches_image(pattern: &str, image: &str) -> bool {
     if let Some(start) = pattern.strip_suffix('*') {
         return image.starts_with(start);
@@ -161,19 +160,16 @@ impl Runtime {
     }
 
     /// The time and the error of the latest pull of an image on this node, if it failed.
-    #[doc(hidden)]
     pub fn last_pull_error(&self, image: &str) -> Option<&(SimTime, PullError)> {
         self.images.errors.get(image)
     }
 
     /// Whether a pull of an image on this node would succeed now.
-    #[doc(hidden)]
     pub fn can_pull(&self, image: &str) -> bool {
         self.images.injected_error(image).is_none() && self.permanent_pull_error(image).is_none()
     }
 
     /// The time at which the pod's pull of this image started, if the pull is still in progress.
-    #[doc(hidden)]
     pub fn pull_start(&self, pod: Uid, image: &str) -> Option<SimTime> {
         let pull = self.images.pulls.values().find(|pull| pull.pod == pod && pull.image == image);
         pull.map(|pull| pull.started_at)

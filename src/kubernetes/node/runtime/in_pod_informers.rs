@@ -167,7 +167,6 @@ impl Runtime {
     }
 
     /// Whether network policies block the pod from all API servers.
-    #[doc(hidden)]
     pub fn is_blocked_from_api_servers(&self, pod: &Pod) -> bool {
         let servers = self
             .rules

@@ -78,7 +78,6 @@ impl OldSandboxes {
 impl Runtime {
     /// Keeps the containers' logs up to `now`, because the machine is about to go down. The log of a script is
     /// otherwise computed only when it is read.
-    #[doc(hidden)]
     pub fn save_logs(&mut self, now: SimTime) {
         let containers: Vec<ContainerId> = self.containers.keys().copied().collect();
         for id in containers {
@@ -89,7 +88,6 @@ impl Runtime {
     }
 
     /// The log of a container's latest run before a reboot, among those with at most `max_restarts` restarts.
-    #[doc(hidden)]
     pub fn log_before_reboot(
         &self,
         pod: Uid,

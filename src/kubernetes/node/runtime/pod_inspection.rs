@@ -13,7 +13,6 @@ use super::Runtime;
 use super::network::endpoint_selection::{EndpointSelection, NodeTopology};
 
 /// One run of a container.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerRun<'r> {
     pub id: ContainerId,
@@ -39,7 +38,6 @@ pub struct ContainerRun<'r> {
 
 impl Runtime {
     /// The retained runs of a pod's containers, oldest first.
-    #[doc(hidden)]
     pub fn container_runs(&self, pod: &Pod) -> Vec<ContainerRun<'_>> {
         // A mirror pod's UID differs from its static pod's.
         let is_mirror = pod.metadata.annotations.get("kubernetes.io/config.mirror").is_some();
@@ -74,20 +72,17 @@ impl Runtime {
     }
 
     /// The node's IP address.
-    #[doc(hidden)]
     pub const fn address(&self) -> &Str {
         &self.machine.address
     }
 
     /// The packet rules in the machine's kernel.
-    #[doc(hidden)]
     pub fn packet_rules(&self) -> &ProxyRules {
         &self.rules
     }
 
     /// The endpoints of a Service port that a local pod can reach, with their nodes. `None` if packets are
     /// dropped because traffic policy `Local` excludes every endpoint.
-    #[doc(hidden)]
     pub fn reachable_endpoints(
         &self,
         rules: &ServiceRules,
@@ -104,7 +99,6 @@ impl Runtime {
 
     /// The DNS pods in the rules, with their nodes. `None` in a cluster without DNS pods, where names are
     /// resolved from the node's rules.
-    #[doc(hidden)]
     pub fn dns_pods(&self) -> Option<Vec<(TargetEndpoint, Str)>> {
         let endpoints = self
             .rules
@@ -114,7 +108,6 @@ impl Runtime {
     }
 
     /// The Services cached by a local DNS pod, or `None` if it does not respond.
-    #[doc(hidden)]
     pub fn dns_server_cached_rules(
         &self,
         now: SimTime,

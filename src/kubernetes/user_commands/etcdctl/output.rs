@@ -12,7 +12,6 @@ use crate::wire::etcd::{
 };
 
 /// The ID that etcdctl prints for every simulated cluster.
-#[doc(hidden)]
 pub const CLUSTER_ID: u64 = 0xc4a7_e3bf_f4bf_61c0;
 
 pub(super) fn format_response(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, Str> {

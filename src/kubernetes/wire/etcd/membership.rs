@@ -17,7 +17,6 @@ pub const fn member_id(number: u64, applied: u64) -> u64 {
 }
 
 /// Extracts the 1-based machine number from a Raft ID, such as 2 for `etcd-2`.
-#[doc(hidden)]
 pub const fn member_number(id: u64) -> u64 {
     id & ((1 << NUMBER_BITS) - 1)
 }

@@ -23,7 +23,6 @@ pub use error::{EtcdError, GrpcStatusCode};
 pub use key_range::{KeyRange, RangeEnd};
 pub use kv::{EncryptedObject, Key, KeyValue, LeaseId, NO_LEASE, Revision, Value};
 pub use member_messages::{EtcdTimer, PeerMessage, RaftSnapshotPayload, StoreImage};
-#[doc(hidden)]
 pub use membership::member_number;
 pub use membership::{MemberChange, MemberInfo, MembersResponse};
 pub use membership::{applied_count_when_added, member_id};

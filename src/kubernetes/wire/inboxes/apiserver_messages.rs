@@ -40,7 +40,6 @@ pub enum ApiServerIn {
     Outside(ExternalChange),
     Timer(ApiServerTimer),
     /// A write from a client outside the simulation.
-    #[doc(hidden)]
     External(std::sync::Arc<crate::external_writes::ExternalWrite>),
     /// An Event that is an [addition](crate::additions). It needs no connection and gets no reply.
     AddedEvent(Box<crate::additions::AddedEvent>),

@@ -23,7 +23,6 @@ pub enum KubectlIn {
     /// Run a command injected by the simulation.
     Do(Box<KubectlCommand>),
     /// A message for the etcd load generator, whose clients run on the same machine as kubectl.
-    #[doc(hidden)]
     EtcdLoad(crate::etcd_load_messages::EtcdLoadMessage),
     /// Resume a waiting command (a drain).
     Retry(u64),

@@ -23,7 +23,6 @@ pub enum KubeletIn {
     ShutDown,
     Timer(KubeletTimer),
     /// The node with this index is being paused, so its suspended probe timers must resume.
-    #[doc(hidden)]
     WakeProbes(u32),
 }
 

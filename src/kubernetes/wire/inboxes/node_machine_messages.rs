@@ -51,7 +51,6 @@ pub enum RuntimeIn {
     /// The result of a container's API requests.
     Listed(ContainerId, InformerGroup, ListOutcome),
     /// A message about the processes or files inside a container.
-    #[doc(hidden)]
     Process(Box<crate::process_messages::ProcessMessage>),
     /// Injects or clears a fault.
     Fault(Box<RuntimeFault>),

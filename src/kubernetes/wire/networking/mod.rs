@@ -12,10 +12,8 @@
 
 pub mod dns;
 pub mod gateway_routing_table;
-#[doc(hidden)]
 pub mod ingress_annotations;
 pub mod ingress_routing_table;
-#[doc(hidden)]
 pub mod network_messages;
 pub mod network_policy_table;
 pub mod pod_network_routes;

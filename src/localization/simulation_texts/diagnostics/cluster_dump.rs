@@ -76,7 +76,6 @@ super::codes! {
 
 crate::texts! {
     /// Caveats that a verdict reports for an incomplete dump.
-    #[doc(hidden)]
     #[non_exhaustive]
     pub enum DumpCaveat {
         Skipped {
@@ -116,7 +115,6 @@ crate::texts! {
 
 crate::texts! {
     /// What a verdict assumes because a dump does not show it.
-    #[doc(hidden)]
     #[non_exhaustive]
     pub enum DumpAssumption {
         PoliciesBlockNoCall {

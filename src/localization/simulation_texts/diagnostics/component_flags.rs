@@ -129,7 +129,6 @@ super::codes! {
 
 crate::texts! {
     /// Where a setting's name comes from.
-    #[doc(hidden)]
     pub enum SettingOrigin {
         Flag { tr: "bayrak", en: "flag" },
         Field { tr: "yapılandırma alanı", en: "configuration field" },

@@ -10,9 +10,7 @@ pub mod charts;
 pub mod cluster_dump;
 pub mod contradictions;
 pub mod course;
-#[doc(hidden)]
 pub mod etcd_alone;
-#[doc(hidden)]
 pub mod implausible_values;
 pub mod input;
 pub mod key_bindings;

@@ -97,7 +97,6 @@ impl ScalingDecision {
     }
 
     /// Whether the sync found the replica count right, or at a bound, so that no further rescale is due.
-    #[doc(hidden)]
     pub fn is_final(&self) -> bool {
         let Some(calculation) = self.deciding_metric().and_then(MetricReading::calculation) else {
             return false;

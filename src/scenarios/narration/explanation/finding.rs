@@ -138,7 +138,6 @@ impl Finding {
     }
 
     /// Like [`Finding::main_reason`], but without background such as an autoscaler's whole calculation.
-    #[doc(hidden)]
     pub fn headline_reason(&self) -> Option<String> {
         self.main_reason_among(|reason| !reason.is_footnote && !reason.is_background)
     }

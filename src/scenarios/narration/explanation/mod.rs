@@ -52,9 +52,7 @@ pub(crate) use diagnosis::is_transfer_term;
 pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
 pub use failed_verdict::explain_failure;
 pub use finding::{Finding, FindingLevel, flatten};
-#[doc(hidden)]
 pub use history::{EarlierProblem, HistorySearch, Past, Phase, ProblemRecorder};
-#[doc(hidden)]
 pub use subjects::SubjectName;
 pub use waits::{Wait, WaitKind, node_timeouts, pod_timeout};
 
@@ -123,7 +121,6 @@ impl Explanation {
     }
 
     /// Whether there is no diagnosis, and no remark has a problem as its reason.
-    #[doc(hidden)]
     pub fn is_well(&self) -> bool {
         self.diagnosis.is_empty() && self.remarks.iter().all(|remark| remark.root().is_none())
     }
@@ -189,7 +186,6 @@ pub fn diagnose_object(run: &Run, (kind, key): (Kind, &ObjectKey), lang: Lang) -
 }
 
 /// Whether a pod's kubelet has missed it in a restore of etcd, and so does not start it.
-#[doc(hidden)]
 pub fn is_unknown_to_kubelet(run: &Run, pod: &Pod) -> bool {
     Explainer::new(run, Lang::En)
         .is_some_and(|explainer| explainer.missed_by_kubelet(pod).is_some())

@@ -66,7 +66,6 @@ use story_line::{Folding, StoryLine};
 use timeline::{START_UP_LIMIT, Timeline};
 use workloads::Workloads;
 
-#[doc(hidden)]
 pub use aftermath::aftermath;
 pub use entries::{Highlight, StoryEntry};
 pub use events::translate_status;

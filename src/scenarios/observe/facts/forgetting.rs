@@ -115,7 +115,6 @@ fn is_cluster_generated(object: &Object) -> bool {
 
 impl FactStore {
     /// Whether the history is incomplete because facts were dropped or recorded without their causes.
-    #[doc(hidden)]
     pub fn is_incomplete(&self) -> bool {
         self.pruned.is_some()
     }

@@ -74,13 +74,11 @@ impl FactIndexes {
 
 impl FactStore {
     /// The faults in the order in which they happened.
-    #[doc(hidden)]
     pub fn faults(&self) -> impl DoubleEndedIterator<Item = (FactId, &Fact)> {
         self.indexes.faults.iter().filter_map(|id| Some((*id, self.get(*id)?)))
     }
 
     /// The changes of autoscalers and of replica counts, in the order in which they happened.
-    #[doc(hidden)]
     pub fn scaling_changes(&self) -> impl Iterator<Item = (FactId, &Fact)> {
         let indexed =
             self.indexes.scaling_changes.iter().filter_map(|id| Some((*id, self.get(*id)?)));
@@ -89,21 +87,18 @@ impl FactStore {
     }
 
     /// The changes of one object, in the order in which they happened.
-    #[doc(hidden)]
     pub fn changes_of(&self, kind: Kind, key: &ObjectKey) -> Vec<&Fact> {
         let facts = self.iter().map(|(_, fact)| fact);
         facts.filter(|fact| is_change_of(fact, kind, key)).collect()
     }
 
     /// The latest change of one object in a range of IDs.
-    #[doc(hidden)]
     pub fn latest_change_of(&self, kind: Kind, key: &ObjectKey, ids: Range<u32>) -> Option<FactId> {
         let found = self.except_lost_requests(ids).find(|(_, fact)| is_change_of(fact, kind, key));
         found.map(|(id, _)| id)
     }
 
     /// The facts in a range of IDs that are not lost requests, latest first.
-    #[doc(hidden)]
     pub fn except_lost_requests(&self, ids: Range<u32>) -> impl Iterator<Item = (FactId, &Fact)> {
         self.indexes.skip_lost_requests(ids).filter_map(|id| {
             let fact = self.get(FactId(id))?;

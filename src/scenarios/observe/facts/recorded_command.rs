@@ -6,7 +6,6 @@ use crate::kernel::Span;
 const SEPARATOR: &str = "  # ";
 
 /// The two parts of a command's note. Verdicts read `sent`, so that the typed text never decides one.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordedCommand<'t> {
     /// The command line, or the method and path of an API request.

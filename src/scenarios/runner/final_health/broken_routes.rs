@@ -36,7 +36,6 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
 }
 
 /// The Services to which the Ingresses and HTTPRoutes lead.
-#[doc(hidden)]
 pub fn route_backends(model: &CommittedState) -> Vec<ObjectKey> {
     let mut services = Vec::new();
     for route in model.all(Kind::Ingress).chain(model.all(HTTP_ROUTE)) {
@@ -85,7 +84,6 @@ pub(crate) fn missing_ingress_classes(run: &Run) -> Vec<(ObjectId, UnhealthyReas
 
 /// Finds why an HTTPRoute returns errors. Services and Gateways in other namespaces may be deployed
 /// separately.
-#[doc(hidden)]
 pub fn check_http_route(route: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
     let Object::Stored(stored) = route else { return None };
     let (rules, namespace) = (RouteRules::of(stored)?, &route.meta().namespace);

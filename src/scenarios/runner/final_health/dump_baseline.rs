@@ -135,7 +135,6 @@ fn blames_new_pod(run: &Run, scaler: &HorizontalPodAutoscaler, message: &str) ->
 
 /// Whether a Job that was running in the dump has since missed a deadline that its commands may meet. The dump
 /// does not say how long the Job still needs, so it keeps running in the simulation.
-#[doc(hidden)]
 pub fn is_deadline_untested(run: &Run, key: &ObjectKey) -> bool {
     let Some(old) = dumped(run, &(Kind::Job, key.clone())).and_then(Job::of) else { return false };
     let needed = predicted_duration(&run.plan().cluster, &old.spec.template.spec).as_secs();

@@ -88,7 +88,6 @@ fn needs_pods(workload: &Object) -> bool {
 
 /// The completed Job whose pods a Service selected, if no other workload should back it. Such a Service
 /// is idle. The Job may have been deleted since, as its TTL does.
-#[doc(hidden)]
 pub fn completed_backend<'o>(
     service: &Service,
     observation: &'o Observation,

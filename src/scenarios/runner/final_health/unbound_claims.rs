@@ -18,7 +18,6 @@ const BINDING_TIMEOUT: Span = Span::secs(60);
 const PROGRESS_REASONS: [&str; 2] = ["Provisioning", "ProvisioningSucceeded"];
 
 /// Whether a claim's class provisions volumes, or an existing volume suits the claim.
-#[doc(hidden)]
 pub fn can_get_volume(claim: &PersistentVolumeClaim, model: &CommittedState) -> bool {
     let (class, named) = (ObjectKey::new("", claim.class()), &claim.spec.volume_name);
     let class = model.get(Kind::StorageClass, &class).and_then(StorageClass::of);

@@ -47,47 +47,43 @@ pub enum Assumption {
     /// the result.
     LegacyTemplates,
     /// The assumptions made about the files, responses and results of a workload's programs.
-    #[doc(hidden)]
-    ProgramsBehave { kind: Kind, key: crate::api::ObjectKey, guesses: Vec<prova_shell::Guess> },
+    ProgramsBehave {
+        /// The kind of the object that runs the script.
+        kind: Kind,
+        /// Its namespace and name.
+        key: crate::api::ObjectKey,
+        /// What was assumed about each program.
+        guesses: Vec<prova_shell::Guess>,
+    },
     /// A request to each of these images takes this CPU time, which the scenario does not state.
-    #[doc(hidden)]
     RequestsTakeCpu(Vec<(Str, Span)>),
     /// The shell's budget of steps slowed the requests of these workloads' scripts. A real shell sends more.
-    #[doc(hidden)]
     SlowedLoadSuffices(Vec<(Kind, crate::api::ObjectKey)>),
     /// The controllers of these unknown custom kinds are assumed to create and change nothing.
-    #[doc(hidden)]
-    CustomKindsHaveNoEffect { kinds: Vec<&'static str> },
+    CustomKindsHaveNoEffect {
+        /// The names of the kinds.
+        kinds: Vec<&'static str>,
+    },
     /// These CronJobs ran no Job, and are assumed to work.
-    #[doc(hidden)]
     CronJobsWork(Vec<crate::api::ObjectKey>),
     /// These Services of a cluster dump may no longer answer. What the dump omits is assumed not to name them.
-    #[doc(hidden)]
     LostServicesAreUnused(Vec<crate::api::ObjectKey>),
     /// These NetworkPolicies have changed since a cluster dump, and are assumed to block no call that it omits.
-    #[doc(hidden)]
     PoliciesBlockNoCall(Vec<crate::api::ObjectKey>),
     /// These applied objects have no last-applied annotation in the cluster dump, so no field of theirs was removed.
-    #[doc(hidden)]
     NoFieldIsRemoved(Vec<(Kind, crate::api::ObjectKey)>),
     /// These Services are called because `through` lists them. Which variable holds their address is unknown.
-    #[doc(hidden)]
     ServicesAreCalled(Vec<crate::api::ObjectKey>),
     /// The objects with these names are not judged.
-    #[doc(hidden)]
     ObjectsAreIgnored(Vec<String>),
     /// These ConfigMaps and Secrets are assumed to work, although they are unused or a workload that uses them has not
     /// started a container with their current content.
-    #[doc(hidden)]
     UnloadedConfigsWork(Vec<(Kind, crate::api::ObjectKey)>),
     /// The manifests created objects in `default` that have the names of these dumped objects.
-    #[doc(hidden)]
     NamesakesAreUnrelated(Vec<(Kind, crate::api::ObjectKey)>),
     /// The cluster is too large for the checks that read the history of single pods.
-    #[doc(hidden)]
     PodHistoryIsHarmless,
     /// The run sets etcd's quota, against which an object counts with the typical size of its kind.
-    #[doc(hidden)]
     ObjectsHaveNominalSize,
 }
 

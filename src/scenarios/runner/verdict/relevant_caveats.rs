@@ -154,7 +154,6 @@ impl<'s> CreatedObjects<'s> {
 }
 
 /// Finds a caveat that makes even a successful run inconclusive. Can be called before the run ends.
-#[doc(hidden)]
 pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
     plan.caveats
         .iter()

@@ -13,7 +13,6 @@ use crate::manifest::rules_match_create;
 impl Caveat {
     /// Builds the caveat for an object that was admitted without calling `webhook`, because the webhook is
     /// configured with `clientConfig.url`.
-    #[doc(hidden)]
     pub fn uncalled_webhook(webhook: &str, kind: Kind, key: &ObjectKey) -> Caveat {
         Caveat::about(
             &(kind, key.clone()),
@@ -22,14 +21,13 @@ impl Caveat {
         )
     }
 
-    #[doc(hidden)]
+    /// Names the object that has the uncalled webhook of this caveat.
     #[must_use]
     pub fn with_webhook_owner(self, name: &str) -> Caveat {
         Caveat { webhook_owner: Some(name.to_owned()), ..self }
     }
 
     /// The webhook configuration or `CustomResourceDefinition` that has the uncalled webhook of this caveat.
-    #[doc(hidden)]
     pub fn webhook_owner(&self) -> Option<ObjectKey> {
         self.webhook_owner.as_deref().map(|name| ObjectKey::new("", name))
     }

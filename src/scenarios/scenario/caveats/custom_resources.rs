@@ -254,7 +254,6 @@ fn find_autoscaler<'o>(
 /// Finds the object that scales a workload through a controller that is not simulated, and its maximum
 /// replica count, if any. The object is either a custom resource or the autoscaler of the workload's custom
 /// owner.
-#[doc(hidden)]
 pub fn find_unsimulated_scaler<'o>(
     catalog: &Catalog,
     objects: &[&'o Object],
@@ -417,7 +416,6 @@ impl Caveat {
     }
 
     /// Whether this caveat matters only if pods of its subject are unschedulable.
-    #[doc(hidden)]
     pub fn is_about_new_nodes(&self) -> bool {
         self.field == NODES || self.field == DEVICES
     }

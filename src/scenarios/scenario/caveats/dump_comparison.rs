@@ -7,7 +7,6 @@ use crate::images::Catalog;
 impl Caveat {
     /// Whether static analysis of `objects`, a workload and its configuration, yields this caveat too. The caveat comes
     /// from that analysis, so it cannot be compared with what a run observed.
-    #[doc(hidden)]
     pub fn is_predicted_for(&self, catalog: &Catalog, objects: &[&Object]) -> bool {
         let caveats = find_object_caveats(catalog, objects);
         caveats.iter().any(|other| other.field == self.field && other.turn == self.turn)

@@ -164,7 +164,6 @@ impl Caveat {
     }
 
     /// The message for a caveat about a controller or an image registry; `None` for other caveats.
-    #[doc(hidden)]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
         if let Some(text) =
             self.custom_resource_text(objects, lang).or(self.unavailable_image_text(objects, lang))

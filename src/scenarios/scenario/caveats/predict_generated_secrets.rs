@@ -100,7 +100,6 @@ pub(crate) fn generated_secrets(
 
 /// Returns placeholders for the Secrets that the programs in `objects` would generate. `objects` are the
 /// objects of a running cluster.
-#[doc(hidden)]
 pub fn missing_generated_secrets(
     catalog: &Catalog,
     objects: impl Iterator<Item = Object>,

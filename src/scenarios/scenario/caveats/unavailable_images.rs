@@ -49,7 +49,6 @@ pub(super) fn unavailable_image_caveats(plan: &Plan) -> Vec<Caveat> {
 
 impl Caveat {
     /// Whether this caveat matters only if a node has to pull an image for its subject.
-    #[doc(hidden)]
     pub fn is_about_image_pull(&self) -> bool {
         self.field == IMAGE
     }

@@ -39,13 +39,11 @@ pub(crate) fn skipped_object_caveats(diagnostics: &Diagnostics) -> Vec<Caveat> {
 
 impl Caveat {
     /// Whether this caveat is about unreadable dump objects.
-    #[doc(hidden)]
     pub fn is_left_out(&self) -> bool {
         self.skipped_count > 0
     }
 
     /// The message for an unreadable-objects caveat; `None` for other caveats.
-    #[doc(hidden)]
     pub fn skipped_objects_text(&self, lang: Lang) -> Option<String> {
         let count = self.skipped_count.to_string();
         let args = [("count", &count), ("kind", &self.field), ("object", &self.object)];

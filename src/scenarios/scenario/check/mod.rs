@@ -21,13 +21,11 @@ mod unsatisfiable_predicates;
 mod webhooks;
 mod without_kubernetes;
 
-#[doc(hidden)]
 pub use super::steps::{StepAction, StepEffect};
 pub(crate) use all_sections::{check_cluster, check_scenario};
 use contradictory_steps::check_contradictions;
 pub(crate) use flags::apply_set_options;
 pub use interactive_step::LiveClusterState;
-#[doc(hidden)]
 pub use known_event_reasons::EVENT_REASONS;
 use name_inventory::initial_node_count;
 pub(crate) use name_inventory::{NameInventory, machine_names, scale_up_node_names};
@@ -45,7 +43,6 @@ use crate::source::{FileId, SourceLocation, Span};
 use crate::syntax_tree::spanned::Spanned;
 
 /// Whether controllers create objects of this kind, so that their names cannot be checked before a run.
-#[doc(hidden)]
 pub const fn is_created_by_controllers(kind: Kind) -> bool {
     matches!(
         kind,

@@ -6,7 +6,6 @@ use super::ActiveFaults;
 
 impl ActiveFaults {
     /// The event that reported the oldest partition that still separates two processes.
-    #[doc(hidden)]
     pub fn partition_between(&self, links: &Links, a: Slot, b: Slot) -> Option<EventId> {
         if !links.severs(a, b) {
             return None;

@@ -14,7 +14,6 @@ use super::StepContext;
 
 impl super::ActiveFaults {
     /// When the etcd snapshot with this name was last saved.
-    #[doc(hidden)]
     pub fn snapshot_time(&self, name: &str) -> Option<crate::kernel::SimTime> {
         self.backups.get(name).map(|backup| backup.at)
     }

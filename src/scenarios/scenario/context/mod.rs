@@ -41,7 +41,6 @@ use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
 use deferred_actions::PendingShutdown;
 pub use deferred_actions::{DeferredAction, FaultEnding};
-#[doc(hidden)]
 pub use etcd_member_faults::MemberFaultEnding;
 
 /// The interval between increments of a gradual fault.
@@ -71,7 +70,6 @@ pub struct ActiveFaults {
 
 impl ActiveFaults {
     /// Whether a `heal` step would end a fault.
-    #[doc(hidden)]
     pub fn can_be_healed(&self) -> bool {
         !self.cuts.is_empty() || !self.members.is_empty()
     }
@@ -108,7 +106,6 @@ impl<'r> StepContext<'r> {
     }
 
     /// Whether a process is running, paused or crashed.
-    #[doc(hidden)]
     pub fn state(&self, slot: Slot) -> ActorState {
         self.sim.state(slot)
     }

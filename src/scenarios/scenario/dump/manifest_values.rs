@@ -83,7 +83,6 @@ impl ManifestValues {
 }
 
 /// Omits values from the selected Deployments, StatefulSets and DaemonSets, and from the objects that those own.
-#[doc(hidden)]
 pub fn omit_in_workloads(
     objects: &mut [Object],
     is_selected: &dyn Fn(&Object) -> bool,

@@ -65,10 +65,8 @@ use inferred_container_behavior::BehaviorCollector;
 use shift_timestamps::TimestampShift;
 use syntax_tree_to_json::RawObject;
 
-#[doc(hidden)]
 pub use manifest_values::omit_in_workloads;
 pub(crate) use manifest_values::{ManifestValues, mark_object};
-#[doc(hidden)]
 pub use placeholder_objects::collect_config_refs;
 pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file};
 

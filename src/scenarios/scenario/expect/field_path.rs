@@ -108,7 +108,6 @@ impl FieldPath {
     }
 
     /// The path to the enclosing map or struct, and the key in it.
-    #[doc(hidden)]
     pub fn split_last_key(&self) -> Option<(FieldPath, &str)> {
         let (FieldPathSegment::Key(key), parent) = self.steps.split_last()? else { return None };
         Some((FieldPath { text: String::new(), steps: parent.to_vec() }, key))

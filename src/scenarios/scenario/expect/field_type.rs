@@ -138,7 +138,6 @@ fn parse_json(text: &str) -> Option<Value> {
 
 impl FieldPredicate {
     /// Whether the field of `object` has the expected value, and the value that it has.
-    #[doc(hidden)]
     pub fn compare(&self, object: &Value) -> (bool, String) {
         let (value, expected) = (self.path.value.find(object), self.is.0.as_str());
         let text = plain_text(value);
@@ -156,7 +155,6 @@ impl FieldPredicate {
     }
 
     /// Returns what the field holds, if it can never have the expected value.
-    #[doc(hidden)]
     pub fn find_impossible_value(&self) -> Option<ImpossibleValue> {
         let expected = self.is.0.as_str();
         let field = FieldType::of(self).filter(|_| expected != ABSENT)?;

@@ -30,7 +30,6 @@ pub struct Guarantee {
 macro_rules! properties {
     ($($variant:ident $name:literal { tr: $tr:literal, en: $en:literal })+) => {
         /// A property that a [`Guarantee`] can check.
-        #[doc(hidden)]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Property {
             $(#[doc = $en] $variant,)+
@@ -86,7 +85,6 @@ properties! {
 
 impl Guarantee {
     /// The named property. Always `Some` once the scenario has been checked.
-    #[doc(hidden)]
     pub fn property(&self) -> Option<Property> {
         Property::ALL.iter().copied().find(|property| property.name() == self.name.value)
     }

@@ -7,13 +7,11 @@ pub mod before;
 pub mod count;
 pub mod event_filter;
 pub mod field_path;
-#[doc(hidden)]
 pub mod field_type;
 pub mod guarantee;
 pub mod predicate;
 pub mod requests;
 pub mod sometime;
-#[doc(hidden)]
 pub mod subject;
 pub mod throughout;
 pub mod upkeep;

@@ -289,7 +289,6 @@ pub struct FileContentPredicate {
 
 impl Predicate {
     /// The RBAC subjects that this predicate itself names, as they are written.
-    #[doc(hidden)]
     pub fn subjects(&self) -> &[String] {
         if let Predicate::Can(spec) = self {
             // Without a user, the predicate asks about its `groups` alone.

@@ -12,7 +12,6 @@ use crate::wire::FaultEffect;
 pub type DuplicateMessages = MessageFault<Duplicate>;
 
 /// A message is sent twice.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Duplicate;
 

@@ -1,5 +1,7 @@
 //! The shared implementation of Raft message faults.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use std::marker::PhantomData;
 
 use serde::Deserialize;
@@ -20,7 +22,6 @@ use crate::target::FaultTarget;
 
 const DEFAULT_DELAY: Span = Span::millis(500);
 
-#[doc(hidden)]
 pub trait MessageFaultKind: Clone + std::fmt::Debug + PartialEq {
     /// The description of the fault. Its `name` field is the keyword used in scenarios.
     const DESCRIPTION: FaultDescription;

@@ -40,7 +40,6 @@ pub mod heal;
 pub mod image_pull_failure;
 pub mod lose_disk;
 pub mod memory_leak;
-#[doc(hidden)]
 pub mod message_fault;
 pub mod not_ready;
 pub mod old_disk;

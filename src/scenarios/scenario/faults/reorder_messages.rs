@@ -12,7 +12,6 @@ use crate::wire::FaultEffect;
 pub type ReorderMessages = MessageFault<Reorder>;
 
 /// The marker type for the fault that reorders messages by delaying them.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reorder;
 

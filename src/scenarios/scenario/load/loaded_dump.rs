@@ -11,7 +11,6 @@ use crate::simulation_texts::diagnostics::cluster_dump::NOT_A_DUMP;
 use crate::source::{SourceLocation, Sources};
 
 /// A parsed cluster dump whose secrets have been redacted.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct LoadedDump {
     dump: ClusterDump,

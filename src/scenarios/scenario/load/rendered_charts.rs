@@ -271,7 +271,6 @@ pub(super) fn setting_value(
 
 /// Builds a schemaless CustomResourceDefinition for each custom kind in `applied` that has no CRD in
 /// `applied` or `existing`. The result is keyed by CRD name.
-#[doc(hidden)]
 pub fn assumed_definitions(applied: &[Object], existing: &[Object]) -> OrderedMap<String, Value> {
     let definitions = applied.iter().chain(existing).filter_map(|object| {
         let Object::Stored(stored) = object else { return None };

@@ -62,13 +62,11 @@ impl RunKubectl {
     /// The parsed command line.
     ///
     /// Errors: kubectl's usage error.
-    #[doc(hidden)]
     pub fn parse_invocation(&self) -> Result<Invocation, String> {
         Invocation::new(&prova_kubectl::split_shell_words(&self.command.value)?)
     }
 
     /// The command line, as the timeline shows it.
-    #[doc(hidden)]
     pub fn line(&self) -> String {
         let args = self.command.value.trim();
         format!("kubectl {}", args.strip_prefix("kubectl ").unwrap_or(args))

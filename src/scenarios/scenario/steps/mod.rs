@@ -97,7 +97,6 @@ macro_rules! actions {
             }
 
             /// The condition that the action starts or ends.
-            #[doc(hidden)]
             pub fn effect(&self) -> StepEffect {
                 match self {
                     $(Action::$fault(act) => act.effect(),)+
@@ -249,14 +248,12 @@ pub fn action_label(word: &str, lang: Lang) -> &str {
 
 impl Action {
     /// The typed command that sent this step, if it is a `request` that has one.
-    #[doc(hidden)]
     pub fn typed_command(&self) -> Option<&str> {
         let Action::Request(request) = self else { return None };
         request.command.as_deref().filter(|command| !command.is_empty())
     }
 
     /// The typed command, or else the action's display name and target.
-    #[doc(hidden)]
     pub fn title(&self, lang: Lang) -> String {
         match self.typed_command() {
             Some(command) => command.to_owned(),

@@ -48,7 +48,6 @@ pub struct SendRequest {
 
 impl SendRequest {
     /// Creates a step from an HTTP request that has a JSON body.
-    #[doc(hidden)]
     pub fn of(request: &Request) -> SendRequest {
         let Caller { credential, impersonate_user, impersonate_groups } = request.caller.clone();
         let (user, token) = match credential {
@@ -73,7 +72,6 @@ impl SendRequest {
     }
 
     /// The request that this step sends.
-    #[doc(hidden)]
     pub fn request(&self) -> Request {
         let credential = match (&self.token, &self.user) {
             (Some(token), _) if token.is_empty() => Credential::Anonymous,
@@ -95,7 +93,6 @@ impl SendRequest {
     }
 
     /// Formats the step in scenario syntax.
-    #[doc(hidden)]
     pub fn written(&self) -> String {
         let mut text =
             format!("request(method: {:?}, path: {:?}", self.method.value, self.path.value);

@@ -100,7 +100,6 @@ impl UseContext {
     }
 
     /// Builds the credentials for this context, using `now` as the time at which they are issued.
-    #[doc(hidden)]
     pub fn login(&self, now: SimTime) -> Login {
         let acts_as = self.acts_as.as_ref().map(|user| ImpersonatedIdentity {
             user: user.as_str().into(),

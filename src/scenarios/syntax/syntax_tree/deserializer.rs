@@ -37,7 +37,7 @@ pub fn deserialize_node<T: DeserializeOwned>(
     deserialize_with_seed(PhantomData::<T>, (node, root), cx)
 }
 
-#[doc(hidden)]
+/// Deserializes a node with a `DeserializeSeed`, and reports its errors to `cx`.
 pub fn deserialize_with_seed<'n, S: DeserializeSeed<'n> + Copy>(
     seed: S,
     (node, root): (&'n SyntaxNode, &str),

@@ -27,7 +27,6 @@ pub struct DeserializeContext<'t> {
     /// Additional validation for structs, selected by struct name.
     pub rules: Option<StructValidator>,
     /// Additional validation for scalars such as `Duration`, selected by type name.
-    #[doc(hidden)]
     pub scalar_rules: Option<StructValidator>,
     pub(super) invalid: OrderedSet<u32>,
     unknown_fields: OrderedSet<(Span, u32)>,

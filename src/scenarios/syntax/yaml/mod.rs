@@ -13,11 +13,8 @@ mod reader;
 mod refused_tabs;
 mod rewrite_lenient_syntax;
 mod syntax_error_codes;
-#[doc(hidden)]
 pub mod text_prescan;
 
-#[doc(hidden)]
 pub use manifest_documents::parse_manifest_documents;
-#[doc(hidden)]
 pub use reader::object_by_object::{DocumentPart, read_streaming};
 pub use reader::{YamlDocument, parse_yaml_documents};

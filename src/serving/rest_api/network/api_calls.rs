@@ -55,7 +55,6 @@ pub fn to_api_request(
 /// `curl`, `wget` and browsers get indented JSON by default. The query parameter `pretty` overrides that.
 ///
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/negotiation/negotiate.go `isPrettyPrint`.
-#[doc(hidden)]
 pub fn is_pretty_print(request: &Request) -> bool {
     let Request { target, user_agent, .. } = request;
     match target.split(['?', '&']).skip(1).find_map(|pair| pair.strip_prefix("pretty=")) {
@@ -67,7 +66,6 @@ pub fn is_pretty_print(request: &Request) -> bool {
 }
 
 /// Indents the body of a response, if it is JSON.
-#[doc(hidden)]
 pub fn indent_json(response: &mut Response) {
     if response.content_type == JSON
         && let Ok(value) = serde_json::from_slice::<Value>(&response.body)

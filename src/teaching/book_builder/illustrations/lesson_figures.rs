@@ -11,7 +11,6 @@ const CHART_COLUMNS: usize = 74;
 
 impl BookSources {
     /// The contents of `book/stages/lesson-figures.md` in this edition. The scenarios must have been run.
-    #[doc(hidden)]
     pub fn lesson_figures(&self) -> String {
         let directives =
             self.chapters.iter().flat_map(|chapter| parse_all_directives(&chapter.text));

@@ -8,10 +8,8 @@
 //! | `lesson_figures` | tables and charts as text, for the lessons in the terminal |
 
 pub mod dashboard_view_tables;
-#[doc(hidden)]
 pub mod distribution_figures;
 pub(super) mod figure_html;
-#[doc(hidden)]
 pub mod figure_stills;
 mod lesson_figures;
 pub mod sequence_diagram;

@@ -10,7 +10,6 @@
 pub mod chapter_ron_schema;
 pub mod embedded_sources;
 pub(super) mod listings;
-#[doc(hidden)]
 pub mod page_selection;
 pub mod source_loader;
 

@@ -9,7 +9,6 @@
 
 mod animation_lane_state;
 pub mod animation_model;
-#[doc(hidden)]
 pub mod kubectl_transcripts;
 pub mod run_cache;
 pub mod scenario_input_values;

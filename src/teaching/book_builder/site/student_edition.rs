@@ -6,7 +6,6 @@ use crate::loading::source_loader::{BookSources, page_name};
 
 const TEACHER_PAGES: [&str; 2] = ["ek-cozumler.md", "ek-ogretmen.md"];
 
-#[doc(hidden)]
 impl BookSources {
     /// Returns the student version of this edition, which `--students` builds.
     pub fn for_students(&self) -> BookSources {

@@ -53,7 +53,6 @@ fn embedded_text(path: &str) -> Option<&'static str> {
 
 /// The number of built-in chapters in the first releases. Teachers' own chapters use the numbers after this,
 /// so they can collide with built-in chapters that were added later.
-#[doc(hidden)]
 pub const ORIGINAL_CHAPTERS: u32 = 18;
 
 /// Whether the custom course directory is a checkout of Prova. If so, it is treated as the built-in course.
@@ -62,13 +61,11 @@ fn is_checkout() -> bool {
 }
 
 /// Whether a teacher wrote this file.
-#[doc(hidden)]
 pub fn is_by_teacher(path: &str) -> bool {
     is_custom(path) && !is_checkout()
 }
 
 /// Whether a page belongs to Prova's own book, and no teacher has replaced it.
-#[doc(hidden)]
 pub fn is_built_in_page(path: &str) -> bool {
     embedded_text(path).is_some() && !is_by_teacher(path)
 }

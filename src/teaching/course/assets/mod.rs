@@ -14,14 +14,10 @@
 
 pub mod course_note_corrections;
 pub mod embedded_assets;
-#[doc(hidden)]
 pub mod glossary;
-#[doc(hidden)]
 pub mod notes_appendix;
-#[doc(hidden)]
 pub mod recaps;
 pub mod ron_loader;
 pub mod scenario_translations;
-#[doc(hidden)]
 pub mod short_course;
 pub mod topic_to_run_table;

@@ -39,7 +39,6 @@ pub fn bookmark_name(lang: Lang, name: &str) -> String {
 }
 
 /// The English translation of one line of a comment in a built-in scenario or manifest.
-#[doc(hidden)]
 pub fn english_comment(line: &str) -> Option<&'static str> {
     static COMMENTS: OnceLock<OrderedMap<String, String>> = OnceLock::new();
     COMMENTS.get_or_init(|| load_table("scenarios/en/comments.ron")).get(line).map(String::as_str)

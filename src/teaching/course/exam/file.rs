@@ -147,19 +147,16 @@ impl ExamFile {
     }
 
     /// When a write was last recorded, or a part was reset. Reading and waiting do not move this time.
-    #[doc(hidden)]
     pub fn changed(&self) -> u64 {
         self.changed
     }
 
     /// Orders the files of one student: by their last write, and within a second by their number of writes.
-    #[doc(hidden)]
     pub fn recency(&self) -> (u64, usize) {
         (self.changed, self.journals.iter().map(|journal| review::count_writes(journal)).sum())
     }
 
     /// Takes over the later clock of another copy of this sitting, so that going back to a file gains no time.
-    #[doc(hidden)]
     pub fn keep_clock_of(&mut self, other: &ExamFile) {
         if other.started == self.started && other.saved > self.saved {
             self.saved = other.saved;
@@ -185,7 +182,6 @@ impl ExamFile {
 
     /// Whether a command has changed the cluster of any part, or the file cannot be replayed. Unlike
     /// [`ExamFile::is_attempted`], this runs the journals.
-    #[doc(hidden)]
     pub fn has_work(&self) -> bool {
         (0..self.journals.len()).filter(|part| self.is_attempted(*part)).any(|part| {
             let exercise = self.load(part, Lang::En).ok().map(|(exercise, _)| exercise);

@@ -411,13 +411,11 @@ impl Exercise {
         markdown_to_blocks::parse_blocks(&self.markdown())
     }
 
-    #[doc(hidden)]
     pub fn blocks_with_backticks(&self) -> Vec<markdown_to_blocks::TextBlock> {
         markdown_to_blocks::parse_blocks_keeping_backticks(&self.markdown())
     }
 
     /// The task without its title and without Markdown, for a terminal of this width.
-    #[doc(hidden)]
     pub fn plain_task(&self, columns: usize) -> String {
         markdown_to_blocks::to_plain_text(&self.blocks(), columns)
     }

@@ -11,13 +11,10 @@
 
 pub mod exercise_author_checks;
 pub(super) mod exercise_files;
-#[doc(hidden)]
 pub mod exercise_revision;
 pub mod exercise_schema;
 pub mod exercise_translation;
-#[doc(hidden)]
 pub mod incident_journal;
 pub mod learner_answers;
 pub mod solution_variants;
-#[doc(hidden)]
 pub mod typed_answers;

@@ -70,7 +70,6 @@ pub(crate) fn remove_thousands_separator(input: &str) -> String {
     grouped.map_or_else(|| input.to_owned(), |(head, tail)| [head, tail].concat())
 }
 
-#[doc(hidden)]
 impl Exercise {
     /// The possible answers to a question: either yes and no, or a list taken from the task text. That list
     /// consists of the inline code spans of the last sentence that has several spans, including the correct

@@ -87,7 +87,6 @@ impl GradeReport {
 
     /// Removes the causes of the failed checks, which the learner has to find. If `text` is still the starter
     /// file or the exercise is an incident, also removes the details that reveal a cause.
-    #[doc(hidden)]
     pub fn hide_causes(&mut self, exercise: &Exercise, text: &str) {
         self.join_two_way_answers(exercise);
         if exercise.incident.is_some() {
@@ -108,7 +107,6 @@ impl GradeReport {
     }
 
     /// The remarks on a repair that passes: `did` without the exercise's own passages.
-    #[doc(hidden)]
     pub fn remarks(&self, exercise: &Exercise) -> Vec<String> {
         let is_passage = |text: &String| {
             exercise.debrief.did.iter().any(|passage| passage.tr == *text || passage.en == *text)

@@ -14,7 +14,6 @@
 //! | `common_mistakes` | detection of common mistakes |
 //! | `grading_texts` `verdict_wording` | grader messages; rewording of verdicts for the learner |
 
-#[doc(hidden)]
 pub mod answer_recheck;
 mod check_observation;
 mod common_mistakes;
@@ -23,9 +22,7 @@ mod failure_details;
 pub mod grading;
 pub(super) mod grading_cases;
 pub(super) mod grading_runs;
-#[doc(hidden)]
 pub mod grading_seeds;
-#[doc(hidden)]
 pub mod grading_texts;
 pub mod learner_program;
 pub mod prediction_checks;

@@ -183,7 +183,6 @@ impl GradeReport {
 
     /// The merged result of the two-choice questions, if any. It replaces several results, so counting the
     /// passed results then gives a wrong number.
-    #[doc(hidden)]
     pub fn joined_answers(&self) -> Option<&CheckResult> {
         self.lines.iter().find(|line| line.name.is_empty() && line.sides.is_some())
     }

@@ -10,7 +10,7 @@ use crate::simulation_texts::{Lang, LocalizedText};
 
 use super::chapter_reader::ChapterReader;
 use super::directive_parser::subslice_offset;
-use super::markdown_to_blocks::TextBlock;
+pub use super::markdown_to_blocks::TextBlock;
 use super::scene_marks::{ITEM_KINDS, SceneMarks};
 use crate::assets::embedded_assets;
 use crate::assets::ron_loader::RonLoader;
@@ -115,7 +115,6 @@ pub enum PassageKind {
 }
 
 /// Returns a prediction option without its checkbox, and whether it is marked correct.
-#[doc(hidden)]
 pub fn strip_checkbox(option: &str) -> (&str, bool) {
     let marked = option.strip_prefix("[x]").or_else(|| option.strip_prefix("[X]"));
     (marked.or_else(|| option.strip_prefix("[ ]")).unwrap_or(option).trim_start(), marked.is_some())
@@ -129,8 +128,6 @@ pub struct Chapter {
     /// The passages, in reading order.
     pub passages: Vec<ChapterPassage>,
 }
-
-pub use super::markdown_to_blocks::TextBlock;
 
 /// Parses a chapter. Errors include their line and column.
 pub fn parse(name: &str, text: &str) -> LoadOutcome<Chapter> {
@@ -181,14 +178,12 @@ fn front_matter_range(text: &str) -> Option<(usize, usize)> {
 }
 
 /// Loads an embedded chapter in `lang`, falling back to Turkish.
-#[doc(hidden)]
 pub fn localized_chapter(id: &str, lang: Lang) -> Option<LoadOutcome<Chapter>> {
     let (path, text, text_lang) = chapter_source(id, lang)?;
     Some(parse(&path, &crate::assets::glossary::annotate_for_terminal(text, text_lang)))
 }
 
 /// Loads only the front matter of an embedded chapter, which is much cheaper than its passages.
-#[doc(hidden)]
 pub fn localized_front_matter(id: &str, lang: Lang) -> Option<FrontMatter> {
     let (path, text, _) = chapter_source(id, lang)?;
     let (_, end) = front_matter_range(text)?;
@@ -196,7 +191,6 @@ pub fn localized_front_matter(id: &str, lang: Lang) -> Option<FrontMatter> {
 }
 
 /// The path, text and actual language of the best available version of a chapter.
-#[doc(hidden)]
 pub fn chapter_source(id: &str, lang: Lang) -> Option<(String, &'static str, Lang)> {
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/src/{folder}{id}.md"));
     let original = embedded_assets::text(&turkish)?;
@@ -210,7 +204,6 @@ pub fn chapter_source(id: &str, lang: Lang) -> Option<(String, &'static str, Lan
 
 /// Whether a reader of `lang` is shown the Turkish text of a chapter. A teacher may write in any language, so a
 /// chapter counts as Turkish only if its front matter translates the title.
-#[doc(hidden)]
 pub fn is_untranslated(id: &str, lang: Lang) -> bool {
     chapter_source(id, lang).is_some_and(|(.., source_lang)| source_lang != lang)
         && localized_front_matter(id, lang).is_some_and(|head| head.name(lang) != head.title)

@@ -15,33 +15,22 @@
 //! | `plain_notes` | a user's own notes, and their passages that follow a run |
 //! | `option_order` | the order in which options are shown |
 
-#[doc(hidden)]
 pub mod block_commands;
 pub mod chapter;
 mod chapter_reader;
-#[doc(hidden)]
 pub mod chapter_time;
-#[doc(hidden)]
 pub mod directive_parser;
-#[doc(hidden)]
 pub mod figure_steps;
 mod lesson_figures;
 pub(super) mod lesson_positions;
 mod lesson_scenes;
-#[doc(hidden)]
 pub mod lesson_steps;
 pub(super) mod markdown_to_blocks;
-#[doc(hidden)]
 pub mod option_order;
-#[doc(hidden)]
 pub mod optional_sections;
-#[doc(hidden)]
 pub mod plain_notes;
 pub mod quiz;
 pub(super) mod quiz_checks;
-#[doc(hidden)]
 pub mod quiz_gift;
-#[doc(hidden)]
 pub mod scene_marks;
-#[doc(hidden)]
 pub mod script_end;

@@ -108,7 +108,6 @@ impl QuizKind {
     }
 }
 
-#[doc(hidden)]
 impl Quiz {
     /// The options of a multiple-choice question, in display order.
     pub fn choices(&self) -> Vec<&QuizOption> {

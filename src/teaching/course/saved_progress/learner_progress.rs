@@ -124,7 +124,6 @@ impl LearnerProgress {
         changed
     }
 
-    #[doc(hidden)]
     pub fn merge(&mut self, other: &LearnerProgress) {
         for (id, record) in &other.exercises {
             self.take_better(id, record.clone());

@@ -8,8 +8,6 @@
 //! | `progress_recovery` | recovery of a corrupt progress file |
 
 pub mod learner_progress;
-#[doc(hidden)]
 pub mod lesson_progress;
 pub mod progress_recovery;
-#[doc(hidden)]
 pub mod shown_solutions;

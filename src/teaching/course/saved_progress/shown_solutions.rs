@@ -15,7 +15,6 @@ pub const MARKER_FILE: &str = ".solution-shown";
 /// release preserves and merges those.
 const FIELD: &str = "solution_shown";
 
-#[doc(hidden)]
 impl LearnerProgress {
     /// Records that the solution was shown, unless the exercise is already solved.
     pub fn mark_solution_shown(&mut self, id: &str) {

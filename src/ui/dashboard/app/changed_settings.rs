@@ -22,7 +22,6 @@ pub(super) struct UnchangedScenario {
 
 impl App {
     /// Supplies the plan that the open scenario has without its `--set` options.
-    #[doc(hidden)]
     pub fn set_unchanged_plan(&mut self, plan: Arc<Plan>) {
         if let Some(session) = &mut self.ui.session {
             session.unchanged = Some(UnchangedScenario { plan, run: OnceLock::new() });

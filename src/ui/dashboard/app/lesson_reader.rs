@@ -350,7 +350,6 @@ impl App {
     }
 
     /// Seeks past the cluster's startup if the lesson text begins at a later time.
-    #[doc(hidden)]
     pub fn go_to_start_of_notes(&mut self) {
         if let Some(session) = &mut self.ui.session
             && let Some(at) = session.prologue_end()

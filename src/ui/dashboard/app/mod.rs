@@ -40,7 +40,6 @@ mod open_scenario_state;
 mod own_notes;
 mod playback;
 mod replay_search;
-#[doc(hidden)]
 pub mod scene_view;
 mod screen;
 mod ui_state;
@@ -60,7 +59,6 @@ use ui_state::UiState;
 pub use super::screen_model::Focus;
 pub use display_options::DisplayOptions;
 pub use exercises::GradingUpdate;
-#[doc(hidden)]
 pub use host::browser_access::CurrentBranch;
 pub use open_scenario_state::LoadedScenario;
 

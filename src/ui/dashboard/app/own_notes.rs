@@ -53,7 +53,6 @@ impl OwnNotes {
 impl App {
     /// Shows notes beside the open run, instead of a chapter or the scenario's notes. `warnings` are shown above
     /// them.
-    #[doc(hidden)]
     pub fn show_own_notes(&mut self, notes: PlainNotes, warnings: Vec<String>) {
         if let Some(warning) = warnings.first() {
             self.ui.notify(Role::Warning, warning);

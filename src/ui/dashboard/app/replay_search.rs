@@ -266,7 +266,6 @@ impl App {
     }
 
     /// Requests the replays for `subject`, or cancels the search. Remedies are evaluated up to `until`.
-    #[doc(hidden)]
     pub fn request_replays(&mut self, subject: Option<Subject>, until: SimTime) {
         if let Some(session) = &mut self.ui.session {
             session.request_replays(subject, false, until, self.ui.display.lang);
@@ -274,13 +273,11 @@ impl App {
     }
 
     /// The results of the requested replays for `subject`.
-    #[doc(hidden)]
     pub fn replayed(&self, subject: &Subject) -> Replayed<'_> {
         self.ui.session.as_ref().map(|session| session.replayed(subject)).unwrap_or_default()
     }
 
     /// Whether the requested replays need more ticks.
-    #[doc(hidden)]
     pub fn is_replaying(&self) -> bool {
         let search = self.ui.session.as_ref().and_then(|session| session.current_search());
         search.is_some_and(|search| !matches!(search.stage, Stage::Finished(_)))
@@ -288,7 +285,6 @@ impl App {
     }
 
     /// Advances the requested replays by one batch. Returns whether the explanation changed.
-    #[doc(hidden)]
     pub fn advance_replays(&mut self) -> bool {
         let is_replaying = self.is_replaying();
         let Some(session) = self.ui.session.as_mut().filter(|_| is_replaying) else { return false };

@@ -41,7 +41,6 @@ pub struct EtcdMemberView {
     /// Whether the member is running but cannot reach a quorum.
     pub is_cut: bool,
     /// Whether the member still acts as the leader, although another one leads in a later term.
-    #[doc(hidden)]
     pub is_deposed: bool,
     /// Whether the member's disk has been slowed down.
     pub is_slow: bool,

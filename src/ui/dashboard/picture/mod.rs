@@ -40,22 +40,17 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::page_model::Target;
 
-#[doc(hidden)]
 pub use crate::narration::autoscaling::{FormulaTerm, ScalingFormula, ValueUnit};
-#[doc(hidden)]
 pub use crate::narration::explanation::MachineFault;
 pub use administrator_model::{AdministratorView, LastKnownMachineState};
 pub use branch_comparison_model::{
     AvailabilityGap, BranchComparison, BranchOutcome, WorkloadAvailability,
 };
-#[doc(hidden)]
 pub use chart_model::{AutoscalerChoice, MetricsChart, Plot, PlotKind, StepCurve};
 pub use control_plane_model::{
     ControlPlaneDegradation, ElectedComponent, EtcdMemberState, EtcdMemberView, WriteOutage,
 };
-#[doc(hidden)]
 pub use countdown_model::{Countdown, TimeoutKind};
-#[doc(hidden)]
 pub use layer_model::{
     ComponentsLayer, ConnectionChain, ElementState, Layer, LayerChains, LayerKind, ObjectCard,
     PodOrClientTile, PodStartup, StartupStep, WireState,
@@ -135,14 +130,10 @@ pub struct ClusterPicture {
     /// The totals for the clients of the Services.
     pub customers: Option<ClientSummary>,
     /// The client's name, or a collective label if there are several clients.
-    #[doc(hidden)]
     pub client_label: String,
     /// Each client's route. Set if there are several clients or a route spans several Services.
-    #[doc(hidden)]
     pub routes: Vec<ClientRoute>,
-    #[doc(hidden)]
     pub countdowns: Vec<Countdown>,
-    #[doc(hidden)]
     pub layer: Layer,
     /// The number of successful and lost requests in each second of the run so far.
     pub seconds: Vec<ResponseCounts>,
@@ -198,7 +189,6 @@ pub struct NodeView {
     /// the waits for the controller's periodic checks.
     pub grace: Span,
     /// Whether the node lifecycle controller runs and can write the node's status.
-    #[doc(hidden)]
     pub is_monitored: bool,
     /// The machine's fault, if any.
     pub fault: Option<MachineFault>,
@@ -230,7 +220,6 @@ impl NodeView {
     }
 
     /// Whether the machine was shut down on purpose and took no pod with it, which is not a failure.
-    #[doc(hidden)]
     pub fn is_retired(&self) -> bool {
         self.was_shut_down && self.pods.is_empty()
     }
@@ -242,7 +231,6 @@ impl NodeView {
     }
 
     /// The time until the node is marked `Unknown`, or `None` if that has happened or would have no effect.
-    #[doc(hidden)]
     pub fn time_until_unknown(&self) -> Option<Span> {
         let rest = self.grace.saturating_sub(self.beat.filter(|_| !self.is_retired())?);
         (self.is_monitored && self.belief != ReportedStatus::Unknown && !rest.is_zero())
@@ -332,7 +320,6 @@ impl ClusterPicture {
     }
 
     /// The label of a zone, unless all machines are in one zone.
-    #[doc(hidden)]
     pub fn zone_label(&self, zone: &ZoneView, lang: Lang) -> Option<String> {
         (self.zones.len() > 1 && !zone.name.is_empty())
             .then(|| PictureLabel::Zone.fill(lang, &[("zone", zone.name.as_str())]))

@@ -47,7 +47,6 @@ pub struct PodView {
 
 impl PodView {
     /// Whether the pod has completed, so that only its API object remains.
-    #[doc(hidden)]
     pub fn is_completed(&self) -> bool {
         self.look == PodDisplayState::Ends && self.word == "Completed"
     }
@@ -151,7 +150,6 @@ impl super::ClusterPicture {
     /// Drops leading words from a pod name that is too long, if truncating it would make it identical to
     /// another pod's name: `…operator` and `…ana-0` instead of `prometheu…` twice. Other names are returned
     /// unchanged.
-    #[doc(hidden)]
     pub fn distinct_pod_name(&self, name: &str, fits: impl Fn(&str) -> bool) -> String {
         if fits(name) {
             return name.to_owned();

@@ -20,7 +20,6 @@ pub struct ZoneView {
 
 impl ZoneView {
     /// Whether all machines of the zone are powered off.
-    #[doc(hidden)]
     pub fn is_dead(&self) -> bool {
         !self.nodes.is_empty()
             && self.nodes.iter().all(|node| node.fault == Some(MachineFault::Dead))

@@ -25,7 +25,6 @@ pub fn cluster_model(cx: &ViewContext<'_>, layer: LayerKind) -> Option<ClusterPi
 }
 
 /// The cards of the custom resources, which a figure draws below the machines.
-#[doc(hidden)]
 pub fn custom_resource_cards(cx: &ViewContext<'_>) -> Vec<ObjectCard> {
     map::custom_resources::build_cards(cx)
 }
@@ -36,7 +35,6 @@ pub fn election_model(cx: &ViewContext<'_>) -> ElectionPicture {
 
 /// The election for a figure. It is etcd's, unless a step of the run targets a component that holds a Lease:
 /// a figure about a partition of etcd must not turn to the Leases that the partition lets expire.
-#[doc(hidden)]
 pub fn figure_election_model(cx: &ViewContext<'_>) -> ElectionPicture {
     let scripted = cx.run.plan().steps.iter().map(|step| step.action.value.target_text());
     let typed = cx.run.actions().iter().map(|(_, entry)| entry.action.target_text());
@@ -79,7 +77,6 @@ pub fn is_partitioned(cx: &ViewContext<'_>, members: [usize; 2]) -> bool {
 }
 
 /// Whether the etcd member with this index has a slow disk.
-#[doc(hidden)]
 pub fn has_slow_disk(cx: &ViewContext<'_>, member: usize) -> bool {
     raft_election::has_slow_disk(cx, member)
 }

@@ -80,7 +80,6 @@ pub(crate) use branch_outcomes::describe_differences;
 pub use card::whole_chain;
 pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;
-#[doc(hidden)]
 pub use map::pod_interior;
 pub(crate) use map::{infer_topic, target_for_headline};
 pub(crate) use metrics::is_autoscaling_scenario;

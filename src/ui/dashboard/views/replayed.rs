@@ -14,7 +14,6 @@ const REMEDY_PREFIX: &str = "remedy/";
 
 /// The replay results that are available so far for an explanation.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct Replayed<'a> {
     /// Whether the replays are still running.
     pub is_searching: bool,
@@ -31,7 +30,6 @@ pub struct Replayed<'a> {
 }
 
 /// What a remedy gains, as a clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
-#[doc(hidden)]
 pub fn remedy_gain(remedy: &Remedy, lang: Lang) -> String {
     let saved = remedy.lost_before.saturating_sub(remedy.lost);
     let args = [("count", saved), ("after", remedy.lost), ("before", remedy.lost_before)];

@@ -28,7 +28,6 @@ const FORBIDDEN_FIELDS: [&str; 9] = [
 ];
 
 /// Returns all validation errors of a change to a pod's ephemeral containers.
-#[doc(hidden)]
 pub fn validate_ephemeral_containers(object: &Object, stored: &Object) -> Vec<FieldError> {
     let (Object::Pod(pod), Object::Pod(stored)) = (object, stored) else { return Vec::new() };
     if stored.metadata.annotations.get(MIRROR).is_some() {

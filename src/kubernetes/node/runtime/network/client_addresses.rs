@@ -26,7 +26,6 @@ const IMAGE_WORDS: [&str; 3] = ["IMAGE", "TAG", "VERSION"];
 
 /// The address at which one client calls one Service.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct ClientAddress {
     /// The Service port of the first call, or 0 while the Service has had none to call.
     port: i32,
@@ -55,7 +54,6 @@ pub struct ClientAddress {
 
 /// An address that a client calls, but its Service does not offer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum MissingAddress {
     TcpPort(i32),
     LoadBalancer,
@@ -84,7 +82,6 @@ struct VariableAddress {
 }
 
 /// Whether a variable holds only a word, which may equal a Service's name by chance.
-#[doc(hidden)]
 pub fn is_bare_word(name: &str, value: &str) -> bool {
     !HOST_WORDS.iter().any(|word| name.ends_with(word)) && !value.contains([':', '.'])
 }
@@ -183,7 +180,6 @@ impl ClientAddress {
 impl Runtime {
     /// Directs a connection to the address in the calling pod's variable, or else to the address of the client's
     /// first call.
-    #[doc(hidden)]
     pub fn apply_address(&self, now: SimTime, dial: &mut DialRequest, address: &mut ClientAddress) {
         let caller = address.variable.as_ref().and_then(|_| self.calling_pod(dial));
         let diverging =

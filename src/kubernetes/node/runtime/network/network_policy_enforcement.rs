@@ -95,7 +95,6 @@ impl Runtime {
     }
 
     /// The policy that blocks a pod's DNS queries or its traffic to all endpoints of a Service, if any.
-    #[doc(hidden)]
     pub fn service_denial(
         &self,
         pod: &Pod,

@@ -352,7 +352,6 @@ impl Runtime {
     }
 
     /// The paths that an image declares with `VOLUME`.
-    #[doc(hidden)]
     pub fn image_volumes(&self, image: &str) -> Vec<String> {
         self.config.catalog.image_volumes(image)
     }

@@ -52,7 +52,6 @@ pub enum CommandProgress {
 impl Runtime {
     /// Classifies a command that may never exit. Returns `None` if the container is not running, or if its
     /// command is neither known to be endless nor in a loop.
-    #[doc(hidden)]
     pub fn command_progress(&self, id: ContainerId) -> Option<CommandProgress> {
         let process = self.containers.get(&id).filter(|process| process.is_running())?;
         let (catalog, image) = (&self.config.catalog, self.image_of(id)?);

@@ -227,7 +227,6 @@ impl Log {
 
 impl Runtime {
     /// The lines of a container's log from the cursor up to `now`. `None` if it has not started.
-    #[doc(hidden)]
     pub fn read_log(
         &self,
         now: SimTime,
@@ -259,7 +258,6 @@ impl Runtime {
     }
 
     /// Appends a server's access log entry to the container's log.
-    #[doc(hidden)]
     pub fn append_log(&mut self, cx: &mut Cx<'_>, id: ContainerId, line: &str) {
         self.enter(cx, id);
         self.processes.logged_requests += 1;
@@ -270,7 +268,6 @@ impl Runtime {
     }
 
     /// How many requests the servers of this machine have logged.
-    #[doc(hidden)]
     pub const fn logged_requests(&self) -> u64 {
         self.processes.logged_requests
     }

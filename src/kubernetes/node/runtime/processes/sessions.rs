@@ -141,7 +141,6 @@ pub(super) const fn session_of(event: &Event) -> Option<Pid> {
 
 impl Runtime {
     /// A session that is running or has ended recently.
-    #[doc(hidden)]
     pub fn session(&self, id: SessionId) -> Option<&Session> {
         self.processes.sessions.get(&id).map(|session| &**session)
     }

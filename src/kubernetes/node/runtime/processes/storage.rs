@@ -310,7 +310,6 @@ impl Runtime {
     }
 
     /// Reads a file of a container whose file system has already been created.
-    #[doc(hidden)]
     pub fn read_file(&self, now: SimTime, id: ContainerId, path: &str) -> FileContent {
         let Some(pod) = self.pod_of(id) else { return FileContent::Unknown };
         if pod.next_due(now).is_none() {

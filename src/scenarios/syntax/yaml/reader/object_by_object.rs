@@ -12,7 +12,6 @@ use crate::syntax_tree::{MapEntry, SyntaxNode};
 use crate::yaml::{block_sections, json_reader, text_prescan};
 
 /// A completely parsed part of a file.
-#[doc(hidden)]
 #[derive(Debug)]
 pub enum DocumentPart<'a> {
     /// One list item, together with the document's entries that precede `items`.
@@ -24,7 +23,6 @@ pub enum DocumentPart<'a> {
 /// Passes every part of a file to `sink`, which can return `None` to stop.
 ///
 /// Skips empty documents. Returns `None` if the text must be parsed with `read`.
-#[doc(hidden)]
 pub fn read_streaming(
     file: &SourceFile,
     sink: &mut dyn FnMut(DocumentPart<'_>) -> Option<()>,

@@ -19,7 +19,6 @@ use crate::dashboard::exercise_panel::{
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
-#[doc(hidden)]
 impl App {
     /// Returns the open exercise's task, the hints revealed so far and the latest verdict, as JSON.
     pub fn exercise_view(&self) -> Option<Value> {

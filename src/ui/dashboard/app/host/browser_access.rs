@@ -12,7 +12,6 @@ use crate::dashboard::app::{App, DisplayOptions};
 
 /// The branch that is currently shown.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct CurrentBranch<'a> {
     /// The scenario's path, against which its manifests are resolved.
     pub name: &'a str,
@@ -24,7 +23,6 @@ pub struct CurrentBranch<'a> {
     pub view: &'static str,
 }
 
-#[doc(hidden)]
 impl App {
     /// Enables browser mode, in which features that need a terminal tell the user that the installed program
     /// is required.

@@ -62,7 +62,6 @@ impl App {
     }
 
     /// Sets the exercise revision detected from the learner's folder. Call this before grading.
-    #[doc(hidden)]
     pub fn set_revision(&mut self, folder: RevisionStatus) {
         self.exercises.set_revision(folder);
     }
@@ -83,39 +82,33 @@ impl App {
     }
 
     /// The id of the open exercise.
-    #[doc(hidden)]
     pub fn current_exercise_id(&self) -> Option<&str> {
         self.exercises.open_exercise()
     }
 
     /// Merges progress from another source, keeping the better records.
-    #[doc(hidden)]
     pub fn merge_progress(&mut self, other: &LearnerProgress) {
         self.exercises.merge_progress(&mut self.ui, other);
     }
 
     /// Restores the lesson progress saved by earlier sessions.
-    #[doc(hidden)]
     pub fn set_lesson_progress(&mut self, lessons: LessonProgress) {
         self.exercises.lesson_chapter = ReachedChapter::in_lessons(&lessons);
         self.lessons.set_lessons(lessons);
     }
 
     /// Returns the lesson progress if it has changed since the last call.
-    #[doc(hidden)]
     pub fn take_unsaved_lessons(&mut self) -> Option<&LessonProgress> {
         self.lessons.unsaved_lessons()
     }
 
     /// The language, if the user has switched it since the last call.
-    #[doc(hidden)]
     pub fn take_unsaved_language(&mut self) -> Option<Lang> {
         self.lessons.unsaved_language(&self.ui)
     }
 
     /// Opens `chapter`, which may also name the appendix on the original course notes. With `None`, opens the
     /// step where the learner left off.
-    #[doc(hidden)]
     pub fn resume_course(&mut self, chapter: Option<&str>) {
         if chapter == Some(NOTES_APPENDIX) {
             self.close_scenario();
@@ -125,7 +118,6 @@ impl App {
     }
 
     /// Opens a chapter at its first quiz question, without recording progress.
-    #[doc(hidden)]
     pub fn open_quiz(&mut self, chapter: &str) {
         self.with_lessons(|lessons, cx| lessons.open_quiz(cx, chapter));
     }
@@ -136,13 +128,11 @@ impl App {
     }
 
     /// The ID of the open chapter.
-    #[doc(hidden)]
     pub fn current_chapter_id(&self) -> Option<&str> {
         self.lessons.open_chapter_id()
     }
 
     /// The progress in the lessons.
-    #[doc(hidden)]
     pub fn lessons(&self) -> &LessonProgress {
         self.lessons.lessons()
     }

@@ -26,7 +26,6 @@ pub(in crate::app) struct TimelineChanges {
 
 impl App {
     /// The branches whose actions the current branch lacks, each as scenario source for the file `file_name`.
-    #[doc(hidden)]
     pub fn left_branches(&self, file_name: &str) -> Vec<String> {
         let Some(session) = &self.ui.session else { return Vec::new() };
         let current = session.timeline().actions();

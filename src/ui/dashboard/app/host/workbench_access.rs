@@ -60,7 +60,6 @@ impl OpenScenario {
     }
 }
 
-#[doc(hidden)]
 impl App {
     /// Opens a built-in scenario to experiment with, and extends it by `RUN_EXTENSION`. Returns the original
     /// end time. With `uses_earlier_manifest`, the pods have the names that they had up to 0.12.0.

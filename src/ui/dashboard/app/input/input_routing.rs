@@ -103,7 +103,6 @@ impl App {
     }
 
     /// Whether an exercise's answer box holds an answer that Enter would submit.
-    #[doc(hidden)]
     pub fn has_pending_answer(&self) -> bool {
         self.ui.overlay.as_ref().is_some_and(PromptOverlay::has_answer)
     }

@@ -47,7 +47,6 @@ impl KubectlPrompt {
     }
 }
 
-#[doc(hidden)]
 impl App {
     /// Whether a background job of the prompt may still write to the open scenario.
     pub fn has_background_write(&self) -> bool {

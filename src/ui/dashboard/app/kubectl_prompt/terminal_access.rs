@@ -9,7 +9,6 @@ use crate::ui_texts::escaping::escape_unprintable;
 
 use super::scrollback::Scrollback;
 
-#[doc(hidden)]
 impl App {
     /// Opens the prompt without a welcome message, and closes anything that covers it.
     pub fn ensure_prompt(&mut self) {

@@ -350,19 +350,16 @@ impl LessonNavigator {
 
 impl App {
     /// Gives the prompt of the open run a lesson's clock, and the commands that the lesson suggests.
-    #[doc(hidden)]
     pub fn suggest_commands(&mut self, commands: Vec<String>) {
         self.lessons.change_playback = Some(ChangePlayback::new(commands, Vec::new()));
     }
 
     /// Counts the next suggestion as run if `line` is that command.
-    #[doc(hidden)]
     pub fn skip_suggestion(&mut self, line: &str) {
         self.lessons.change_playback.iter_mut().for_each(|clock| _ = clock.take_suggestion(line));
     }
 
     /// The time up to which a front end that advances the clock itself must play after the student's change.
-    #[doc(hidden)]
     pub fn change_playback_end(&mut self, is_playing: bool) -> Option<SimTime> {
         let clock = self.lessons.change_playback.as_mut()?;
         clock.update(&mut self.ui, &mut self.kubectl, is_playing);
@@ -384,7 +381,6 @@ impl App {
 
     /// Plays at once what the clock of a lesson's prompt would play in real time: a blocking command, and
     /// then the effect of the student's change.
-    #[doc(hidden)]
     pub fn settle_lesson_prompt(&mut self) {
         let now =
             |app: &App| app.ui.session.as_ref().map_or(SimTime::ZERO, |session| session.now());

@@ -221,7 +221,6 @@ impl LessonNavigator {
 
 impl App {
     /// Runs a figure's playback to its next stop immediately, for a front end that has no real-time clock.
-    #[doc(hidden)]
     pub fn settle_figure_step(&mut self) {
         while self.lessons.step_figure().is_some()
             && !self.is_served()

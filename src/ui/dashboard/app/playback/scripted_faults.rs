@@ -116,7 +116,6 @@ impl OpenScenario {
 
 impl App {
     /// Removes the scenario's steps after `at` from a run that the user has not changed yet.
-    #[doc(hidden)]
     pub fn end_script_at(&mut self, at: SimTime) {
         if let Some(session) = &mut self.ui.session {
             session.end_script_at(at);
@@ -124,7 +123,6 @@ impl App {
     }
 
     /// Names the latest fault that the scenario has added to the user's, or else the next one.
-    #[doc(hidden)]
     pub fn scripted_fault_notice(&self) -> Option<String> {
         let session = self.ui.session.as_ref()?;
         let past = session.later_scripted_faults().filter(|step| step.at <= session.now());
@@ -144,7 +142,6 @@ impl App {
     }
 
     /// The time at which the clock stops for the first scripted step that is more than `STOP_MARGIN` ahead.
-    #[doc(hidden)]
     pub fn next_scripted_stop(&self) -> Option<SimTime> {
         let session = self.ui.session.as_ref()?;
         let next = session.scripted_steps(session.now() + STOP_MARGIN).into_iter().next()?;
@@ -152,7 +149,6 @@ impl App {
     }
 
     /// The announcement of a scripted step whose stop the clock has reached, and which has yet to happen.
-    #[doc(hidden)]
     pub fn imminent_step_notice(&self) -> Option<String> {
         let session = self.ui.session.as_ref()?;
         let (at, notice) =
