@@ -18,7 +18,7 @@
 //! | `network_links` | sites, latency, loss, partitions |
 //! | `digest` | the digest of a run |
 //! | `intervention` | the kinds of external change that the digest distinguishes |
-//! | `calendar` | days and dates |
+//! | `calendar` | dates and RFC 3339 timestamps |
 //! | `fnv` | the FNV-1a hash |
 //! | `livelock` | livelock detection |
 //! | `deterministic_hash_map` | a hash map without iteration |

@@ -53,8 +53,6 @@ pub(crate) mod batch_cron_schedule {
 
 pub(crate) mod batch_time_zone {
     pub use crate::batch::time_zone::{TimeZone as Zone, UnixSeconds as Unix};
-    pub use crate::batch::time_zone::{UtcOffsetPeriod as Offset, weekday_from_days as weekday};
-    pub use crate::batch::time_zone::{date_from_days as date, days_since_epoch as days};
 }
 
 pub(crate) mod cel {

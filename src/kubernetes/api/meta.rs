@@ -6,11 +6,11 @@ use std::fmt;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::kernel::calendar;
 use crate::kernel::{SharedList, SimTime};
 
 use super::kind::Kind;
 use super::labels::Labels;
-use super::time_zone;
 use super::unsimulated_fields::RawFields;
 
 /// A reference-counted string. Cloning is cheap, and literals do not allocate.
@@ -279,10 +279,8 @@ impl Time {
     pub fn rfc3339(self) -> String {
         let nanos = self.0.as_nanos();
         let (secs, micros) = (EPOCH_UNIX_SECS + nanos / 1_000_000_000, nanos / 1_000 % 1_000_000);
-        let (year, month, day) = time_zone::date_from_days((secs / 86_400).cast_signed());
-        let (hour, minute, second) = (secs / 3600 % 24, secs / 60 % 60, secs % 60);
         let fraction = if micros == 0 { String::new() } else { format!(".{micros:06}") };
-        format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z")
+        calendar::format_rfc3339(secs.cast_signed(), &fraction, 0)
     }
 
     /// The inverse of [`Time::rfc3339`]. Times before the epoch are clamped to it.
@@ -301,61 +299,11 @@ impl Time {
     }
 
     /// Parses an RFC 3339 time into Unix nanoseconds. Returns `None` for times before 1970.
-    ///
-    /// Source: golang/go:src/time/format_rfc3339.go `parseRFC3339`.
     pub fn unix_nanos(text: &str) -> Option<u64> {
-        let separators = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
-        if separators.iter().any(|(at, separator)| text.as_bytes().get(*at) != Some(separator)) {
-            return None;
-        }
-        let number = |from: usize, below: u64| {
-            let digits = text.get(from..from + if from == 0 { 4 } else { 2 })?;
-            parse_number_below(digits, below)
-        };
-        let days = days_since_unix_epoch(number(0, 10_000)?, number(5, 13)?, number(8, 32)?)?;
-        let secs = days * 86_400 + number(11, 24)? * 3600 + number(14, 60)? * 60 + number(17, 60)?;
-        let (fraction, offset) = split_utc_offset(text.get(19..)?)?;
-        let nanos = match fraction.strip_prefix(['.', ',']) {
-            Some(digits) if digits.bytes().all(|byte| byte.is_ascii_digit()) => {
-                let digits = &digits[..digits.len().min(9)];
-                let scale = 10u64.pow(9 - u32::try_from(digits.len()).ok()?);
-                parse_number_below(digits, NANOS_PER_SEC)? * scale
-            }
-            Some(_) => return None,
-            None if fraction.is_empty() => 0,
-            None => return None,
-        };
-        secs.checked_add_signed(-offset)?.checked_mul(NANOS_PER_SEC)?.checked_add(nanos)
+        let time = calendar::parse_rfc3339(text)?;
+        let seconds = u64::try_from(time.unix_seconds).ok()?;
+        seconds.checked_mul(NANOS_PER_SEC)?.checked_add(time.nanos.into())
     }
-}
-
-/// Parses a string of ASCII digits whose value is less than `below`.
-fn parse_number_below(text: &str, below: u64) -> Option<u64> {
-    let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
-    text.parse().ok().filter(|number| is_number && *number < below)
-}
-
-/// Splits off a trailing UTC offset and returns it in seconds.
-fn split_utc_offset(text: &str) -> Option<(&str, i64)> {
-    if let Some(rest) = text.strip_suffix('Z') {
-        return Some((rest, 0));
-    }
-    let (rest, zone) = text.split_at_checked(text.len().checked_sub("+00:00".len())?)?;
-    let (hours, minutes) = zone.get(1..)?.split_once(':').filter(|(hours, _)| hours.len() == 2)?;
-    let offset = parse_number_below(hours, 24)? * 3600 + parse_number_below(minutes, 60)? * 60;
-    let offset = i64::try_from(offset).ok()?;
-    match zone.as_bytes()[0] {
-        b'+' => Some((rest, offset)),
-        b'-' => Some((rest, -offset)),
-        _ => None,
-    }
-}
-
-/// Returns the days since 1970-01-01, or `None` for an earlier or invalid date.
-fn days_since_unix_epoch(year: u64, month: u64, day: u64) -> Option<u64> {
-    let [year, month, day] = [year, month, day].map(u64::cast_signed);
-    let days = time_zone::days_since_epoch(year, month, day);
-    u64::try_from(days).ok().filter(|_| time_zone::date_from_days(days) == (year, month, day))
 }
 
 impl Serialize for Time {

@@ -1,23 +1,6 @@
-//! JSON merge patches (RFC 7386): applying them, and creating them as kubectl does.
+//! Creates JSON merge patches (RFC 7386) as kubectl does. `json_patch::merge` applies them.
 
 use serde_json::{Map, Value};
-
-/// Applies a JSON merge patch. Objects are merged, `null` deletes a field, and any other value replaces the
-/// existing one.
-pub fn apply(current: &mut Value, patch: &Value) {
-    let Value::Object(patch) = patch else { return current.clone_from(patch) };
-    if !current.is_object() {
-        *current = Value::Object(Map::new());
-    }
-    let Value::Object(current) = current else { return };
-    for (key, value) in patch {
-        if value.is_null() {
-            current.remove(key);
-        } else {
-            apply(current.entry(key).or_insert(Value::Null), value);
-        }
-    }
-}
 
 /// The patch that turns `original` into `modified`; `{}` when two objects are equal.
 pub fn create_two_way_patch(original: &Value, modified: &Value) -> Value {

@@ -1,8 +1,9 @@
 //! The controller manager's configuration: the real flags with their real defaults.
 
 use crate::api::meta::EPOCH_UNIX_SECS;
-use crate::api::time_zone::{UnixSeconds, date_from_days, days_since_epoch};
+use crate::api::time_zone::UnixSeconds;
 use crate::kernel::Span;
+use crate::kernel::calendar::{days_since_epoch, format_rfc3339};
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
 
@@ -129,11 +130,12 @@ pub struct WallClock(pub UnixSeconds);
 impl SettingValue for WallClock {
     const EXPECTED: &'static str = "a date and a time such as 2026-03-29T01:55:00+01:00";
 
-    /// A time without an offset is parsed as UTC.
+    /// A time without an offset is parsed as UTC. No RFC 3339 parser is used, because stored scenarios may have any
+    /// separators.
     fn read(text: &str) -> Option<Self> {
         let number = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
         let (year, month, day) = (number(0..4)?, number(5..7)?, number(8..10)?);
-        let days = days_since_epoch(year, month, day);
+        let days = days_since_epoch(year, month, day)?;
         let (hour, minute) = (number(11..13)?, number(14..16)?);
         let has_seconds = text.get(16..17) == Some(":");
         let second = if has_seconds { number(17..19)? } else { 0 };
@@ -147,16 +149,12 @@ impl SettingValue for WallClock {
             }
             _ => return None,
         };
-        let valid =
-            date_from_days(days) == (year, month, day) && hour < 24 && minute < 60 && second < 60;
+        let valid = hour < 24 && minute < 60 && second < 60;
         valid.then_some(WallClock(days * 86_400 + hour * 3600 + minute * 60 + second - offset))
     }
 
     fn write(&self) -> String {
-        let (year, month, day) = date_from_days(self.0.div_euclid(86_400));
-        let second = self.0.rem_euclid(86_400);
-        let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
-        format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")
+        format_rfc3339(self.0, "", 0)
     }
 }
 

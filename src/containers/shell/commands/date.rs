@@ -58,7 +58,7 @@ fn parse_time(text: &str) -> Option<i64> {
         text.split(['-', ' ', ':']).map(|field| field.parse::<u16>().map_or(0, i64::from));
     let [year, month, day, hour, minute, second] = [(); 6].map(|()| fields.next().unwrap_or(0));
     let seconds =
-        days_since_epoch(year, month, day) * DAY_SECONDS + hour * 3600 + minute * 60 + second;
+        days_since_epoch(year, month, day)? * DAY_SECONDS + hour * 3600 + minute * 60 + second;
     format_time("%F %T", seconds, 0)?.starts_with(&text).then_some(seconds)
 }
 
@@ -86,7 +86,7 @@ pub(super) fn format_time(format: &str, seconds: i64, nanos: u32) -> Option<Stri
             "m" => number(month, 2),
             "e" if flag.is_empty() => format!("{day:2}"),
             "d" | "e" => number(day, 2),
-            "j" => number(days - days_since_epoch(year, 1, 1) + 1, 3),
+            "j" => number(days - days_since_epoch(year, 1, 1)? + 1, 3),
             "H" => number(hour, 2),
             "I" => number((hour + 11) % 12 + 1, 2),
             "M" => number(seconds / 60 % 60, 2),

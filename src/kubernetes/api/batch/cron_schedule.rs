@@ -2,10 +2,9 @@
 //!
 //! Source: robfig/cron:v3 `parser.go`, `spec.go`, `constantdelay.go`, which Kubernetes uses.
 
-use crate::api::time_zone::{
-    TimeZone, UnixSeconds, date_from_days, days_since_epoch, weekday_from_days,
-};
+use crate::api::time_zone::{TimeZone, UnixSeconds, weekday_from_days};
 use crate::kernel::Span;
+use crate::kernel::calendar::{date_from_days, days_since_epoch};
 
 #[doc(hidden)]
 pub use crate::aliases::batch_cron_schedule::*;
@@ -214,7 +213,7 @@ impl CronFields {
             }
             while !has_bit(self.months, month) {
                 (year, month) = if month == 12 { (year + 1, 1) } else { (year, month + 1) };
-                at = zone.moment(days_since_epoch(year, month, 1) * DAY);
+                at = zone.moment(days_since_epoch(year, month, 1)? * DAY);
                 if month == 1 {
                     continue 'wrap;
                 }
@@ -267,7 +266,8 @@ mod tests {
     fn next_three_times(text: &str, zone: &str, (month, day, hour): (i64, i64, i64)) -> String {
         let zone = TimeZone::named(zone).expect("a zone");
         let schedule = Schedule::parse(text, zone.clone()).expect("a schedule");
-        let mut at = zone.moment(days_since_epoch(2026, month, day) * DAY + hour * HOUR);
+        let mut at =
+            zone.moment(days_since_epoch(2026, month, day).expect("a date") * DAY + hour * HOUR);
         let mut times = Vec::new();
         for _ in 0..3 {
             at = schedule.next(at).expect("a time");

@@ -2,7 +2,8 @@
 //!
 //! Source: google/cel-spec:doc/langdef.md "Timestamps"; google/cel-go:common/types/{timestamp,duration}.go.
 
-use crate::api::time_zone::{TimeZone, date_from_days, days_since_epoch};
+use crate::api::time_zone::TimeZone;
+use crate::kernel::calendar::{self, date_from_days, days_since_epoch};
 use crate::kernel::go_duration;
 
 use super::evaluate::EvalResult;
@@ -36,62 +37,19 @@ fn checked_duration(nanos: i128) -> EvalResult {
 
 /// Parses a timestamp like Go. Returns Unix nanoseconds and the UTC offset in seconds.
 ///
-/// In addition to RFC 3339 syntax, Go accepts a single-digit hour and a comma as the decimal separator.
+/// In addition to RFC 3339 syntax, Go accepts a single-digit hour.
 /// Source: golang/go:src/time/format.go `parse`.
 fn parse_timestamp(text: &str) -> Option<(i128, i64)> {
     let (day, clock) = text.split_once('T')?;
-    let (year, month, day) = (parse_digits(day.get(..4)?)?, day.get(4..7)?, day.get(7..)?);
-    let two_digits = |text: &str, separator: char| {
-        parse_digits(text.strip_prefix(separator).filter(|rest| rest.len() == 2)?)
-    };
-    let (month, day) = (two_digits(month, '-')?, two_digits(day, '-')?);
-    let (hour, clock) = clock.split_once(':')?;
-    let (minute, second, rest) = (clock.get(..2)?, clock.get(2..5)?, clock.get(5..)?);
-    let (minute, second) = (parse_digits(minute)?, two_digits(second, ':')?);
-    let hour = parse_digits(hour).filter(|_| hour.len() <= 2)?;
-    if date_from_days(days_since_epoch(year, month, day)) != (year, month, day)
-        || hour > 23
-        || minute > 59
-        || second > 59
-    {
-        return None;
-    }
-    let end = rest.find(['Z', '+', '-'])?;
-    let fraction = match rest[..end].strip_prefix(['.', ',']) {
-        // Truncate to nanoseconds.
-        Some(decimals) if parse_digits(decimals).is_some() => {
-            let truncated = &decimals[..decimals.len().min(9)];
-            truncated.parse::<i128>().ok()? * 10_i128.pow(9 - u32::try_from(truncated.len()).ok()?)
-        }
-        Some(_) => return None,
-        None if end == 0 => 0,
-        None => return None,
-    };
-    let offset = parse_offset(&rest[end..])?;
-    let seconds =
-        days_since_epoch(year, month, day) * DAY_SECONDS + hour * 3_600 + minute * 60 + second;
-    Some((i128::from(seconds - offset) * SECOND + fraction, offset))
+    let padding = if clock.find(':') == Some(1) { "0" } else { "" };
+    let time = calendar::parse_rfc3339(&format!("{day}T{padding}{clock}"))?;
+    Some((i128::from(time.unix_seconds) * SECOND + i128::from(time.nanos), time.offset_seconds))
 }
 
 /// Parses a string of ASCII digits, saturating on overflow.
 fn parse_digits(text: &str) -> Option<i64> {
     let is_number = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| text.parse().unwrap_or(i64::MAX))
-}
-
-/// Parses `Z` or `+02:00` into seconds. Go accepts up to 24 hours and 60 minutes.
-fn parse_offset(text: &str) -> Option<i64> {
-    if text == "Z" {
-        return Some(0);
-    }
-    let sign = if text.starts_with('-') { -1 } else { 1 };
-    let (hours, minutes) = text.strip_prefix(['+', '-'])?.split_once(':')?;
-    if hours.len() != 2 || minutes.len() != 2 {
-        return None;
-    }
-    let hours = parse_digits(hours).filter(|hours| *hours <= 24)?;
-    let minutes = parse_digits(minutes).filter(|minutes| *minutes <= 60)?;
-    Some(sign * (hours * 3_600 + minutes * 60))
 }
 
 /// Parses a time zone written as a UTC offset and returns the offset in seconds. Short forms such as `+2:00`
@@ -125,18 +83,9 @@ fn parse_duration(text: &str) -> Option<i128> {
 /// Formats a timestamp as RFC 3339 with the given UTC offset.
 pub(super) fn format_timestamp(nanos: i128, offset: i64) -> String {
     let (seconds, rest) = (nanos.div_euclid(SECOND), nanos.rem_euclid(SECOND));
-    let seconds = i64::try_from(seconds).unwrap_or_default() + offset;
-    let (year, month, day) = date_from_days(seconds.div_euclid(DAY_SECONDS));
-    let clock = seconds.rem_euclid(DAY_SECONDS);
-    let (hour, minute, second) = (clock / 3_600, clock / 60 % 60, clock % 60);
+    let seconds = i64::try_from(seconds).unwrap_or_default();
     let fraction = if rest == 0 { String::new() } else { format!(".{rest:09}") };
-    let fraction = fraction.trim_end_matches('0');
-    let sign = if offset < 0 { '-' } else { '+' };
-    let zone = match offset.abs() / 60 {
-        0 => "Z".to_owned(),
-        minutes => format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60),
-    };
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}{zone}")
+    calendar::format_rfc3339(seconds, fraction.trim_end_matches('0'), offset)
 }
 
 /// Whether `text` is a date such as `2026-01-31`.
@@ -207,7 +156,7 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
 fn utc_offset_at(zone: &str, nanos: i128) -> Option<i64> {
     let time = i64::try_from(nanos.div_euclid(SECOND)).ok()?;
     match TimeZone::named(zone) {
-        Some(zone) => Some(zone.local(time) - time),
+        Some(zone) => Some(zone.offset_seconds(time)),
         None => parse_zone_offset(zone),
     }
 }
@@ -223,7 +172,7 @@ fn timestamp_component(name: &str, nanos: i128, offset: Option<i64>) -> Option<E
         "getMonth" => month - 1,
         "getDate" => day,
         "getDayOfMonth" => day - 1,
-        "getDayOfYear" => day_number - days_since_epoch(year, 1, 1),
+        "getDayOfYear" => day_number - days_since_epoch(year, 1, 1)?,
         // The first of January 1970 was a Thursday.
         "getDayOfWeek" => (day_number + 4).rem_euclid(7),
         "getHours" => clock / 3_600,

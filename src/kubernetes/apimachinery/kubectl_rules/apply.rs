@@ -40,6 +40,6 @@ pub fn merge(
         return strategic_merge::apply(schema, live, &patch);
     }
     let mut merged = live.clone();
-    merge_patch::apply(&mut merged, &patch);
+    json_patch::merge(&mut merged, &patch);
     Ok(merged)
 }

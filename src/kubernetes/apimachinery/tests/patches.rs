@@ -47,13 +47,6 @@ fn created_patches_match_kubectl_apply_and_edit() {
 }
 
 #[test]
-fn a_merge_patch_deletes_with_null_and_replaces_lists() {
-    let mut object = json!({"a": {"b": 1, "c": 2}, "d": [1, 2], "e": 1});
-    merge_patch::apply(&mut object, &json!({"a": {"b": null}, "d": [3], "e": {"f": null, "g": 1}}));
-    assert_eq!(object, json!({"a": {"c": 2}, "d": [3], "e": {"g": 1}}));
-}
-
-#[test]
 fn repeated_merges_into_one_item_are_limited() {
     let pod = json!({"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"name": "a"}]}});
     let apply = |count| {

@@ -67,7 +67,7 @@ fn a_two_way_patch_turns_the_original_into_the_modified_object() {
         let (original, modified) =
             (&random.pick(&cases)["original"], &random.pick(&cases)["modified"]);
         let mut merged = original.clone();
-        merge_patch::apply(&mut merged, &merge_patch::create_two_way_patch(original, modified));
+        json_patch::merge(&mut merged, &merge_patch::create_two_way_patch(original, modified));
         assert_eq!(merged, *modified);
         let schema = schema_of(original, &Value::Null);
         let patch = strategic_merge::create_two_way_patch(&schema, original, modified).unwrap();

@@ -2,7 +2,7 @@
 //!
 //! Source: yaml/go-yaml (v2):encode.go `stringv`, resolve.go, emitterc.go `yaml_emitter_analyze_scalar`.
 
-use crate::time::{self, is_digits};
+use crate::time;
 
 /// Plain scalars that YAML 1.1 reads as a Boolean, null or a special float.
 const KEYWORDS: &str = "y Y yes Yes YES n N no No NO true True TRUE false False FALSE on On ON \
@@ -84,6 +84,10 @@ fn is_sexagesimal(text: &str) -> bool {
         && rest
             .split(':')
             .all(|part| parse_two_digit_number(part).is_some_and(|number| number < 60))
+}
+
+fn is_digits(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 fn parse_two_digit_number(text: &str) -> Option<i64> {

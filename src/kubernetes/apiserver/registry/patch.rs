@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use prova_apimachinery::merge_patch::apply as merge_json_values;
 use prova_apimachinery::normal_form;
 use serde_json::Value;
 
@@ -200,7 +199,7 @@ fn merge_patch(
     tolerations: Option<&Tolerations>,
 ) -> Result<WriteOutcome, Status> {
     let mut json = current.to_json();
-    merge_json_values(&mut json, patch);
+    json_patch::merge(&mut json, patch);
     // Skip normalization for Events: components patch them frequently, and always write their fields in the
     // same form.
     let next = if matches!(current, Object::Event(_)) {
@@ -221,7 +220,7 @@ pub(crate) fn legacy_patch(
     let ApiCall::Patch { patch, .. } = call else { return None };
     let (Patch::Merge(patch), Some(_)) = (&**patch, current.template()) else { return None };
     let mut json = current.to_json();
-    merge_json_values(&mut json, patch);
+    json_patch::merge(&mut json, patch);
     let mut next = Object::from_json(current.kind(), json).ok()?;
     next.apply_legacy_template_defaults();
     Some(update(current, &next, ObjectPart::Main, None))
@@ -265,7 +264,7 @@ mod tests {
         // These test cases are the examples in RFC 7386, appendix A, that have an object as the top-level
         // value.
         let check = |mut target: Value, patch: Value, expected: Value| {
-            merge_json_values(&mut target, &patch);
+            json_patch::merge(&mut target, &patch);
             assert_eq!(target, expected);
         };
         check(json!({"a": "b"}), json!({"a": "c"}), json!({"a": "c"}));

@@ -9,10 +9,11 @@ use std::sync::Arc;
 use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::cron_schedule::wrap_like_go_duration;
 use crate::api::job::{COMPLETE, FAILED};
-use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, weekday_from_days};
+use crate::api::time_zone::{TimeZone, UnixSeconds, weekday_from_days};
 use crate::api::{
     CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, ObjectReference, Resource, Str, Uid,
 };
+use crate::kernel::calendar::{date_from_days, format_rfc3339};
 use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
@@ -418,7 +419,7 @@ fn job_from_template(cron: &CronJob, at: UnixSeconds) -> Job {
         annotations: template
             .metadata
             .annotations
-            .with(SCHEDULED_ANNOTATION, format_rfc3339(at, &zone)),
+            .with(SCHEDULED_ANNOTATION, format_rfc3339(at, "", zone.offset_seconds(at))),
         owner_references: vec![owner_reference(Kind::CronJob, &cron.metadata)].into(),
         ..ObjectMeta::default()
     };
@@ -438,18 +439,4 @@ fn format_rfc1123(at: UnixSeconds) -> String {
     let (weekday, month) = (name(&DAYS, weekday_from_days(days)), name(&MONTHS, month - 1));
     let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
     format!("{weekday}, {day:02} {month} {year:04} {hour:02}:{minute:02}:{second:02} +0000")
-}
-
-/// RFC 3339 with the offset of the zone.
-fn format_rfc3339(at: UnixSeconds, zone: &TimeZone) -> String {
-    let (local, offset) = (zone.local(at), zone.at(at).seconds / 60);
-    let (year, month, day) = date_from_days(local.div_euclid(86_400));
-    let second = local.rem_euclid(86_400);
-    let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
-    let sign = if offset < 0 { '-' } else { '+' };
-    let offset = match offset.abs() {
-        0 => "Z".to_owned(),
-        minutes => format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60),
-    };
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{offset}")
 }

@@ -16,7 +16,7 @@ use serde::de::{
 };
 
 use super::rules::is_base64;
-use crate::api::Time;
+use crate::kernel::calendar;
 
 /// Deserializes a value only to check that it matches a type.
 #[derive(Clone, Copy)]
@@ -150,17 +150,7 @@ impl<'de> DeserializeSeed<'de> for NullableValidator {
 
 /// Whether the text is an RFC 3339 timestamp, in any zone and year.
 fn is_rfc3339_timestamp(text: &str) -> bool {
-    // Years before 1970 are valid: Go's zero time is in year 1.
-    let digits = text.get(..4).filter(|digits| digits.bytes().all(|byte| byte.is_ascii_digit()));
-    let year = digits.and_then(|digits| digits.parse::<u32>().ok());
-    let (Some(year), Some(rest)) = (year, text.get(4..)) else { return false };
-    let proxy_year =
-        if year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400)) {
-            2000
-        } else {
-            2001
-        };
-    Time::unix_nanos(&format!("{proxy_year}{rest}")).is_some()
+    calendar::parse_rfc3339(text).is_some()
 }
 
 #[cfg(test)]

@@ -1,7 +1,6 @@
 //! Implements `kubectl apply`, both client-side and server-side.
 
 use prova_apimachinery::kubectl_rules::apply::create_patch;
-use prova_apimachinery::merge_patch;
 use serde_json::{Value, json};
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode_json_body, with_query};
@@ -291,7 +290,7 @@ fn upgrade_managed_fields(
         return Ok(false);
     };
     old.iter()
-        .for_each(|entry| merge_patch::apply(ours.value_at_mut("fieldsV1"), &entry["fieldsV1"]));
+        .for_each(|entry| json_patch::merge(ours.value_at_mut("fieldsV1"), &entry["fieldsV1"]));
     let patch = json!([
         {"op": "replace", "path": "/metadata/managedFields", "value": remaining},
         {"op": "replace", "path": "/metadata/resourceVersion", "value": object.value_at("metadata.resourceVersion")},

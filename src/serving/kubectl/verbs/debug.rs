@@ -3,7 +3,6 @@
 //! Source: kubernetes/kubectl:pkg/cmd/debug/{debug,profiles}.go.
 
 use prova_api::command_failure::ErrorDetail;
-use prova_apimachinery::merge_patch;
 use prova_apimachinery::message::{JSON, Request};
 use serde_json::{Value, json};
 
@@ -187,7 +186,7 @@ fn copy_pod(args: &KubectlArgs, pod: &Value, debugger: Value) -> Result<Value> {
         if debugger.has_value_at("command") {
             existing.remove("", "args");
         }
-        merge_patch::apply(existing, &debugger);
+        json_patch::merge(existing, &debugger);
     } else if debugger.has_value_at("image") {
         containers.push(debugger);
     } else if images.is_empty() {

@@ -1,7 +1,7 @@
 //! `kubectl patch`.
 
 use prova_apimachinery::schema::Schema;
-use prova_apimachinery::{merge_patch, strategic_merge};
+use prova_apimachinery::strategic_merge;
 use serde_json::Value;
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
@@ -97,7 +97,7 @@ pub(super) fn apply_locally(
 ) -> Result<Value> {
     let mut patched = object.clone();
     match (patch_type, schema) {
-        ("merge", _) => merge_patch::apply(&mut patched, patch),
+        ("merge", _) => json_patch::merge(&mut patched, patch),
         ("json", _) => {
             let operations: json_patch::Patch =
                 serde_json::from_value(patch.clone()).map_err(|e| e.to_string())?;

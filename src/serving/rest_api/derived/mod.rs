@@ -145,7 +145,7 @@ pub(crate) fn convert_write(route: &ResourceRoute, request: &Request) -> Result<
         && let Some((collection, _)) = path.rsplit_once('/')
     {
         let patch = serde_json::json!({"metadata": {"annotations": {LAST_APPLIED: annotation}}});
-        prova_apimachinery::merge_patch::apply(&mut manifest, &patch);
+        json_patch::merge(&mut manifest, &patch);
         let (method, target) = ("POST".to_owned(), format!("{collection}?{query}"));
         return Ok(Request { method, target, ..request.clone() }.with_body(JSON, &manifest));
     }

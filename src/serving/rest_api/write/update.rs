@@ -9,7 +9,7 @@ use prova_api::{Kind, Object};
 use prova_apimachinery::managed_fields::{self, ApplyError};
 use prova_apimachinery::message::{JSON, Request, Response};
 use prova_apimachinery::schema::Schema;
-use prova_apimachinery::{merge_patch, strategic_merge};
+use prova_apimachinery::strategic_merge;
 use prova_kernel::SimTime;
 use prova_wire::api::{ApiCall, ObjectPart, Status, StatusReason};
 use prova_wire::external_writes::UpdatedObject;
@@ -350,7 +350,7 @@ impl ObjectUpdateRequest {
         match &self.change {
             UpdateBody::Replace(json) => patched.clone_from(json),
             UpdateBody::Merge(patch) | UpdateBody::Apply(patch) => {
-                merge_patch::apply(&mut patched, patch)
+                json_patch::merge(&mut patched, patch)
             }
             UpdateBody::Json(operations) => {
                 apply_json_patch(&mut patched, operations).ok_or_else(|| {
@@ -407,11 +407,11 @@ impl ObjectUpdateRequest {
             request_body::reconcile_body_with_url(&self.route, &mut partial)?;
             scaled = self.apply(Some(live), &partial, now)?;
         } else {
-            merge_patch::apply(&mut scaled, &partial);
+            json_patch::merge(&mut scaled, &partial);
         }
         for field in ["resourceVersion", "uid"] {
             if let Some(precondition) = scale["metadata"].get(field).filter(|value| *value != "") {
-                merge_patch::apply(&mut scaled, &json!({"metadata": {field: precondition}}));
+                json_patch::merge(&mut scaled, &json!({"metadata": {field: precondition}}));
             }
         }
         Ok(scaled)

@@ -2,7 +2,7 @@
 //! `before` scripts to them as patches.
 
 use prova_apimachinery::schema::Schema;
-use prova_apimachinery::{merge_patch, strategic_merge};
+use prova_apimachinery::strategic_merge;
 use serde_json::Value;
 
 use crate::api::Kind;
@@ -122,7 +122,7 @@ impl Manifests {
                 *object = strategic_merge::apply(&schema, object, patch)
                     .map_err(|error| Problem::new(PracticeText::BadObject, &error))?;
             }
-            None => merge_patch::apply(object, patch),
+            None => json_patch::merge(object, patch),
         }
         check_fields(object)
     }

@@ -11,6 +11,8 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use tempfile::NamedTempFile;
+
 use crate::cli::workspace_root::locate;
 
 /// The lock file that guards the progress and the sessions. It is never removed, because two processes could
@@ -23,31 +25,15 @@ const RETRY_DELAYS_MS: [u64; 6] = [10, 20, 40, 80, 160, 320];
 /// Windows' `ERROR_SHARING_VIOLATION` and `ERROR_LOCK_VIOLATION`, which have no `ErrorKind`.
 const WINDOWS_FILE_IN_USE: [i32; 2] = [32, 33];
 
-/// A temporary file that is deleted on drop unless it has been renamed.
-struct TempFile {
-    path: PathBuf,
-    file: File,
-}
-
-impl TempFile {
-    fn create_sibling(target: &Path) -> io::Result<Self> {
-        loop {
-            let path = temporary_name(target);
-            match OpenOptions::new().read(true).write(true).create_new(true).open(&path) {
-                Ok(file) => return Ok(TempFile { path, file }),
-                // The name is taken by a killed process with the same PID, or by a process in another
-                // container.
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-                Err(error) => return Err(error),
-            }
-        }
-    }
-}
-
-impl Drop for TempFile {
-    fn drop(&mut self) {
-        let _ = fs::remove_file(&self.path);
-    }
+/// Creates a file in the directory of `target` that is deleted on drop, unless it has been renamed.
+fn create_temporary_sibling(target: &Path) -> io::Result<NamedTempFile> {
+    // Open it like any other file, because it will become one. `tempfile` would make it private to its owner.
+    let create = |path: &Path| File::create_new(path);
+    let folder = target.parent().unwrap_or(target);
+    tempfile::Builder::new()
+        .prefix(".prova-")
+        .suffix(".tmp")
+        .make_in(Path::new(".").join(folder), create)
 }
 
 /// A name in the directory of `target` that is unique across calls and processes.
@@ -61,7 +47,7 @@ pub(crate) fn temporary_name(target: &Path) -> PathBuf {
 ///
 /// Errors: the folder cannot be written to.
 pub(crate) fn create_anonymous_sibling(target: &Path) -> io::Result<File> {
-    TempFile::create_sibling(target)?.file.try_clone()
+    create_temporary_sibling(target).map(NamedTempFile::into_file)
 }
 
 /// Creates or replaces a file in an existing directory, calling `fill` to write its contents. A symbolic link
@@ -72,14 +58,14 @@ pub(crate) fn replace_with(
     path: &Path,
     fill: impl FnOnce(&mut File) -> io::Result<()>,
 ) -> io::Result<()> {
-    let mut temporary = TempFile::create_sibling(path)?;
+    let mut temporary = create_temporary_sibling(path)?;
     if let Some(old) = fs::symlink_metadata(path).ok().filter(fs::Metadata::is_file) {
         // Some file systems have no permissions.
-        let _ = temporary.file.set_permissions(old.permissions());
+        let _ = temporary.as_file().set_permissions(old.permissions());
     }
-    fill(&mut temporary.file)?;
-    temporary.file.sync_all()?;
-    rename(&temporary.path, path)
+    fill(temporary.as_file_mut())?;
+    temporary.as_file().sync_all()?;
+    rename(temporary.path(), path)
 }
 
 /// Like `fs::rename`, but retries for a short time. On Windows, a rename fails while a virus scanner or a
@@ -133,13 +119,13 @@ pub(crate) fn create_new_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
         return Err(ErrorKind::AlreadyExists.into());
     }
     with_parent_dirs(path, || {
-        let mut temporary = TempFile::create_sibling(path)?;
-        temporary.file.write_all(bytes)?;
-        temporary.file.sync_all()?;
-        match fs::hard_link(&temporary.path, path) {
+        let mut temporary = create_temporary_sibling(path)?;
+        temporary.as_file_mut().write_all(bytes)?;
+        temporary.as_file().sync_all()?;
+        match fs::hard_link(temporary.path(), path) {
             // FAT and some network file systems have no hard links.
             Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-                rename_without_overwrite(&temporary.path, path)
+                rename_without_overwrite(temporary.path(), path)
             }
             linked => linked,
         }

@@ -2,9 +2,10 @@
 
 use prova::api::Job;
 use prova::api::cron_schedule::Schedule;
-use prova::api::time_zone::{TimeZone, UnixSeconds, days_since_epoch};
+use prova::api::time_zone::{TimeZone, UnixSeconds};
 use prova::controllers::cronjob::{compare_by_start_time, schedule_times};
 use prova::kernel::Span;
+use prova::kernel::calendar::days_since_epoch;
 use serde_json::{Value, json};
 
 use super::super::case::{check_eq, text_or};
@@ -15,7 +16,7 @@ use super::{NOW, time_at};
 fn parse_time(value: &Value) -> Option<UnixSeconds> {
     let text = value.as_str()?;
     let part = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
-    let day = days_since_epoch(part(0..4)?, part(5..7)?, part(8..10)?);
+    let day = days_since_epoch(part(0..4)?, part(5..7)?, part(8..10)?)?;
     Some(day * 86_400 + part(11..13)? * 3600 + part(14..16)? * 60 + part(17..19)?)
 }
 

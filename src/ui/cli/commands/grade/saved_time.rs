@@ -45,13 +45,14 @@ impl SavedTime {
             ExtraField::ExtendedTimestamp(times) => times.mod_time().map(i64::from),
             ExtraField::Ntfs(times) => {
                 let seconds = i64::try_from(times.mtime() / NTFS_TICKS_PER_SECOND).ok()?;
-                (seconds > 0).then(|| seconds + days_since_epoch(1601, 1, 1) * 86_400)
+                (seconds > 0).then_some(seconds + days_since_epoch(1601, 1, 1)? * 86_400)
             }
         });
-        let local = modified.filter(|time| time.year() > FIRST_ZIP_YEAR).map(|time| {
-            let days = days_since_epoch(time.year().into(), time.month().into(), time.day().into());
+        let local = modified.filter(|time| time.year() > FIRST_ZIP_YEAR).and_then(|time| {
+            let days =
+                days_since_epoch(time.year().into(), time.month().into(), time.day().into())?;
             let minutes = (days * 24 + i64::from(time.hour())) * 60 + i64::from(time.minute());
-            minutes * 60 + i64::from(time.second())
+            Some(minutes * 60 + i64::from(time.second()))
         });
         SavedTime { utc: utc.filter(|time| *time >= FIRST_KNOWN_SECONDS), local }
     }
