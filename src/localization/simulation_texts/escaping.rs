@@ -1,4 +1,4 @@
-//! Escaping of users' text for terminals, shells and XML.
+//! Escaping of users' text for terminals, shells, RON and XML.
 //!
 //! Titles, notes, images, annotations and file names may hold any character. Every output passes
 //! through [`escape_unprintable`], and every word of a proposed command through [`shell_quote`].
@@ -99,15 +99,27 @@ fn quote_for_windows(word: &str) -> String {
     out + "\""
 }
 
-/// Single-quotes an argument if needed, or uses `$'…'` if it has unprintable characters.
+/// Quotes an argument if needed, by the POSIX rules that the prompt and `kubectl` steps use on every platform.
+pub fn quote_word(word: &str) -> String {
+    let is_safe = |ch: char| ch.is_alphanumeric() || "-_./=:,+@%".contains(ch);
+    if word.chars().all(is_safe) && !word.is_empty() { word.to_owned() } else { single_quote(word) }
+}
+
+/// Puts a text in the single quotes of a POSIX shell.
+pub fn single_quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+/// Formats a text as a RON string. RON has the escapes of Rust, so `{:?}` in a format string does the same.
+pub fn quote_ron_string(text: &str) -> String {
+    format!("{text:?}")
+}
+
+/// Like [`quote_word`], but uses `$'…'` if the argument has unprintable characters.
 fn quote_for_posix(word: &str) -> String {
-    let is_safe = |ch: char| ch.is_alphanumeric() || "-_./=:,+".contains(ch);
     let needs_escape = |ch: char| ch.is_control() || is_unprintable(ch);
-    if word.chars().all(is_safe) && !word.is_empty() {
-        return word.to_owned();
-    }
     if !word.contains(needs_escape) {
-        return format!("'{}'", word.replace('\'', r"'\''"));
+        return quote_word(word);
     }
     let mut out = "$'".to_owned();
     for ch in word.chars() {
@@ -126,6 +138,18 @@ fn quote_for_posix(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn words_are_quoted_only_if_a_shell_would_change_them() {
+        for (word, quoted) in [("a@b:ş", "a@b:ş"), ("", "''"), ("a'b $c", r"'a'\''b $c'")] {
+            assert_eq!(quote_word(word), quoted);
+        }
+    }
+
+    #[test]
+    fn ron_strings_hold_no_unprintable_character() {
+        assert_eq!(quote_ron_string("ş\"\\\n\u{1b}\u{202e}"), r#""ş\"\\\n\u{1b}\u{202e}""#);
+    }
 
     #[test]
     fn windows_quoting_uses_double_quotes_and_prevents_expansion() {

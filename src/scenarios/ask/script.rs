@@ -3,15 +3,13 @@
 //! Invariant: the scenario refers to the dump and the manifests by name and never copies a pod template from
 //! them.
 
-use std::fmt::Write as _;
-
 use crate::api::well_known_constants::{
     CPU, EPHEMERAL_STORAGE, LABEL_HOSTNAME, LABEL_ZONE, MEMORY, PODS,
 };
 use crate::api::{Kind, Node, ObjectKey, Quantity, Str};
 use crate::cluster::LABEL_RESOURCES_FROM;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::ui_texts::escaping::is_unprintable;
+use crate::ui_texts::escaping::{quote_ron_string, quote_word, single_quote};
 
 /// The first line of every saved scenario. Only files that start with it are overwritten.
 pub const SIGNATURE: &str = "// prova ask\n";
@@ -131,20 +129,6 @@ impl ScriptStep {
     }
 }
 
-/// Formats `text` as a RON string literal.
-pub(super) fn quote_ron_string(text: &str) -> String {
-    let mut out = '"'.to_string();
-    for ch in text.chars() {
-        if ch.is_control() || is_unprintable(ch) {
-            // Writing to a String cannot fail.
-            let _ = write!(out, "\\u{{{:x}}}", u32::from(ch));
-        } else {
-            out.extend(matches!(ch, '"' | '\\').then_some('\\').into_iter().chain([ch]));
-        }
-    }
-    out + "\""
-}
-
 /// Formats a time, rounded up to a millisecond.
 pub(super) fn time_literal(at: SimTime) -> String {
     match at.as_nanos().div_ceil(1_000_000) {
@@ -165,11 +149,8 @@ pub(super) fn build_patch_step(
     patch_type: &str,
     body: &serde_json::Value,
 ) -> String {
-    let shell_quote = |text: &str| format!("'{}'", text.replace('\'', r"'\''"));
-    let is_plain = |text: &str| text.chars().all(|ch| ch.is_alphanumeric() || "-.".contains(ch));
-    let name = |text: &str| if is_plain(text) { text.to_owned() } else { shell_quote(text) };
-    let (kind, body) = (kind.name().to_ascii_lowercase(), shell_quote(&body.to_string()));
-    let (namespace, name) = (name(&key.namespace), name(&key.name));
+    let (kind, body) = (kind.name().to_ascii_lowercase(), single_quote(&body.to_string()));
+    let (namespace, name) = (quote_word(&key.namespace), quote_word(&key.name));
     let command = format!("patch {kind} {name} -n {namespace} --type={patch_type} -p {body}");
     format!("kubectl({})", quote_ron_string(&command))
 }

@@ -23,11 +23,10 @@ use crate::scenario::{Overrides, Plan};
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::{AskCommandText, AssumptionText, ProblemText};
 use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::escaping::quote_ron_string;
 
 use super::answer::AnswerAssumption;
-use super::script::{
-    ScenarioScript, ScriptAction, ScriptStep, format_node_group, quote_ron_string,
-};
+use super::script::{ScenarioScript, ScriptAction, ScriptStep, format_node_group};
 use super::survey::{self, SurveyedWorkload, zone_of};
 use super::trial::AskTrial;
 use super::watch::WorkloadWatch;

@@ -6,8 +6,9 @@ use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 use crate::observe::{CommittedState, Observation};
 use crate::runner::{Run, UserAction, Variation};
+use crate::ui_texts::escaping::quote_ron_string;
 
-use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote_ron_string, time_literal};
+use super::script::{ScenarioScript, ScriptAction, ScriptStep, time_literal};
 use super::study::{AskError, ClusterDumpStudy};
 use super::survey::{WorkloadId, WorkloadSurvey, workload_name};
 use super::watch::WorkloadWatch;

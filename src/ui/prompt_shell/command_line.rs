@@ -9,6 +9,7 @@ use crate::kernel::StableSort as _;
 use crate::runner::Run;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::escaping::quote_word;
 
 use super::programs::PROGRAMS;
 use super::{Status, Workstation};
@@ -35,16 +36,6 @@ fn omits_kubectl(line: &str) -> bool {
 /// Prepends `kubectl` to a kubectl command that omits it.
 pub fn with_kubectl(line: &str) -> String {
     if omits_kubectl(line) { format!("kubectl {}", line.trim_start()) } else { line.to_owned() }
-}
-
-/// Quotes an argument with POSIX shell rules, which the prompt uses on every platform.
-pub fn quote_word(word: &str) -> String {
-    let is_plain = word.chars().all(|ch| ch.is_alphanumeric() || "-_=/.,:@%+".contains(ch));
-    if is_plain && !word.is_empty() {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
 }
 
 /// Quotes words as one command line. `kubectl` may be left out.

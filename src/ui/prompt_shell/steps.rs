@@ -7,12 +7,13 @@ use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::load::{parse_action_with_objects, parse_live_action};
 use crate::scenario::source::InMemorySources;
 use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::escaping::quote_word;
 use crate::ui_texts::incidents::IncidentText;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::Workstation;
 use super::programs::{Job, Turn};
-use super::{Workstation, quote_word};
 
 /// Parses a typed step and checks its names against the running cluster. Its manifest is not loaded.
 ///

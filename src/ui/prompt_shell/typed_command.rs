@@ -6,8 +6,7 @@
 
 use crate::api::{Kind, Secret, base64};
 use crate::runner::Run;
-
-use super::quote_word;
+use crate::ui_texts::escaping::quote_word;
 
 const HIDDEN: &str = "***";
 /// A longer text is cut, because it is stored with each of the command's requests.

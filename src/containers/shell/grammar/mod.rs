@@ -243,6 +243,9 @@ pub fn is_name(text: &str) -> bool {
 }
 
 /// Quotes text so that the parser reads it as one word.
+///
+/// A quote becomes `'"'"'`, which scripts see in the output of `set` and `alias`. Prova's own messages quote
+/// differently.
 pub fn quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\"'\"'"))
 }

@@ -10,7 +10,6 @@ use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_ex
 use crate::ask::capacity::is_transient_taint;
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, describe_objects, must_recover};
 use crate::ask::savepoint::Savepoint;
-use crate::ask::script::quote_ron_string;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_sort_key};
 use crate::ask::trial::{AskTrial, TICK};
@@ -20,6 +19,7 @@ use crate::ui_texts::Lang;
 use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText,
 };
+use crate::ui_texts::escaping::quote_ron_string;
 
 use super::QuestionSpec;
 use super::drains::{self, DrainResults};

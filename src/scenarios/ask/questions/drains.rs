@@ -10,7 +10,7 @@ use crate::ask::criteria::{FailOn, jobs};
 use crate::ask::outcome::{DrainBlocker, ExperimentOutcome, WorkloadImpact, recovery_expectations};
 use crate::ask::remedy::safety::{advise, propose_redundancy};
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, merge_changes};
-use crate::ask::script::{format_object_ref, quote_ron_string};
+use crate::ask::script::format_object_ref;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, WorkloadClass, resolve_pod_workload};
 use crate::ask::trial::{
@@ -23,6 +23,7 @@ use crate::runner::VerdictStatus;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::findings::{AdviceText, FindingText};
 use crate::ui_texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
+use crate::ui_texts::escaping::quote_ron_string;
 
 use blockers::{BlockerDiagnosis, diagnose_drain};
 

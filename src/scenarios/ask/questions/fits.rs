@@ -16,7 +16,7 @@ use crate::ask::outcome::{
 };
 use crate::ask::remedy::RemedyPlanner;
 use crate::ask::remedy::quota::propose_quota_for_object;
-use crate::ask::script::{ScriptAction, format_object_ref, quote_ron_string};
+use crate::ask::script::{ScriptAction, format_object_ref};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SCALABLE, SurveyedWorkload, WorkloadClass, healthy_pod_predicate};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TrialExpectation};
@@ -32,6 +32,7 @@ use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
 use crate::ui_texts::diagnostics::charts::ChartText;
+use crate::ui_texts::escaping::quote_ron_string;
 
 use super::QuestionSpec;
 use super::rollout::min_ready_duration;

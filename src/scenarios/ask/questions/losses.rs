@@ -11,7 +11,7 @@ use crate::ask::outcome::{
 };
 use crate::ask::remedy::safety::{advise, propose_redundancy};
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
-use crate::ask::script::{ScenarioScript, format_object_ref, quote_ron_string, time_literal};
+use crate::ask::script::{ScenarioScript, format_object_ref, time_literal};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{
     SurveyedWorkload, WorkloadId, is_control_plane, is_ready, nodes, workload_name,
@@ -25,6 +25,7 @@ use crate::ui_texts::ask::findings::{AdviceText, FindingText};
 use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
+use crate::ui_texts::escaping::quote_ron_string;
 
 /// The maximum time to observe the cluster. It is extended by 10 s per node, because the node controller
 /// taints one node every 10 s.

@@ -15,7 +15,7 @@ use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, WorkloadImpact, must_recover, workload_row,
 };
 use crate::ask::savepoint::Savepoint;
-use crate::ask::script::{format_object_ref, quote_ron_string};
+use crate::ask::script::format_object_ref;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK};
@@ -26,6 +26,7 @@ use crate::ui_texts::ask::findings::FindingText;
 use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
 };
+use crate::ui_texts::escaping::quote_ron_string;
 
 use super::QuestionSpec;
 use super::drains::{self, DrainResults, StuckDrain, evictable_pods};

@@ -4,7 +4,7 @@ use crate::api::{IntOrString, Kind, Object};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric};
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
-use crate::ask::script::{ScenarioScript, format_object_ref, quote_ron_string, time_literal};
+use crate::ask::script::{ScenarioScript, format_object_ref, time_literal};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, SurveyedWorkload, WorkloadId};
 use crate::ask::trial::{
@@ -19,6 +19,7 @@ use crate::ui_texts::Lang;
 use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, DumpText, ProblemText,
 };
+use crate::ui_texts::escaping::quote_ron_string;
 
 use super::QuestionSpec;
 

@@ -6,13 +6,13 @@
 use serde_json::{Value, json};
 
 use crate::api::{Kind, Str};
-use crate::ask::script::quote_ron_string;
 use crate::ask::survey::{WorkloadId, workload_name, zone_of};
 use crate::ask::{format_names, localize};
 use crate::runner::UserAction;
 use crate::scenario::load::parse_action;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::RemedyText;
+use crate::ui_texts::escaping::{quote_ron_string, quote_word};
 
 use super::{NodeBlueprint, ProposedRemedy};
 
@@ -28,14 +28,6 @@ pub struct SuggestedChange {
     /// The object that is changed. A change that adds nodes has no object and no command.
     pub object: Option<String>,
     pub command: Option<String>,
-}
-
-/// Quotes a word for a POSIX shell. `kubectl` steps use POSIX quoting on every platform.
-fn quote(word: &str) -> String {
-    if word.chars().all(|ch| ch.is_ascii_alphanumeric() || "-./=,".contains(ch)) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
 }
 
 /// Builds a topology spread constraint. `matchLabelKeys` excludes the old pods of a rollout from the count,
@@ -93,7 +85,7 @@ pub(crate) fn kubectl_step(arguments: &str) -> Option<UserAction> {
 /// Names an object in a kubectl command.
 pub(crate) fn object_arguments((kind, key): &WorkloadId) -> String {
     let kind = kind.name().to_ascii_lowercase();
-    format!("{kind} {} -n {}", quote(&key.name), quote(&key.namespace))
+    format!("{kind} {} -n {}", quote_word(&key.name), quote_word(&key.namespace))
 }
 
 impl ProposedRemedy {
@@ -143,7 +135,7 @@ impl ProposedRemedy {
     pub(crate) fn kubectl_arguments(&self) -> Option<String> {
         let object = object_arguments(&self.target()?);
         let patch = |format: &str, body: Value| {
-            format!("patch {object} --type={format} -p {}", quote(&body.to_string()))
+            format!("patch {object} --type={format} -p {}", quote_word(&body.to_string()))
         };
         let merge = |spec: Value| patch("merge", json!({ "spec": spec }));
         let patch_pods =
@@ -185,7 +177,7 @@ impl ProposedRemedy {
                 merge(json!({"strategy": {"rollingUpdate": {"maxUnavailable": 1}}}))
             }
             Self::AddBudget { selector, .. } => {
-                format!("create {object} --selector={} --max-unavailable=1", quote(selector))
+                format!("create {object} --selector={} --max-unavailable=1", quote_word(selector))
             }
             Self::DeleteBudget { .. } => format!("delete {object}"),
             Self::SetField { pointer, value, .. } => {

@@ -6,6 +6,7 @@ use crate::kernel::Span;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{AccessCheck, PodsPredicate, Predicate, Replicas, WhoCan};
 use crate::scenario::target::Election;
+use crate::simulation_texts::escaping::quote_ron_string;
 
 /// A keyword with its arguments, such as `ready("deployment/web", replicas: 3)`.
 pub(crate) struct Call {
@@ -14,7 +15,7 @@ pub(crate) struct Call {
 }
 
 fn quoted(text: impl Display) -> String {
-    format!("{:?}", text.to_string())
+    quote_ron_string(&text.to_string())
 }
 
 impl Call {

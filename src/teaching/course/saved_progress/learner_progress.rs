@@ -10,6 +10,7 @@ use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::source::{SourceFile, SourceLocation};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::simulation_texts::diagnostics::course as codes;
+use crate::simulation_texts::escaping::quote_ron_string;
 
 use crate::assets::ron_loader::RonLoader;
 use crate::exercises::learner_answers::LearnerAnswer;
@@ -190,20 +191,21 @@ impl LearnerProgress {
         }
         out.push_str("    exercises: {\n");
         for (id, record) in &self.exercises {
-            let _ = writeln!(out, "        {}: (", quote_string(id));
+            let _ = writeln!(out, "        {}: (", quote_ron_string(id));
             let _ = writeln!(out, "            state: {},", record.state.word());
             let _ = writeln!(out, "            attempts: {},", record.attempts);
             let _ = writeln!(out, "            hint: {},", record.hint);
             for (key, answers) in [("first", &record.first), ("prediction", &record.prediction)] {
                 let pairs = answers.iter();
                 let pairs = pairs.map(|(name, value)| {
-                    format!("{}: {}", quote_string(name), quote_string(value))
+                    format!("{}: {}", quote_ron_string(name), quote_ron_string(value))
                 });
                 let pairs = pairs.collect::<Vec<String>>().join(", ");
                 let _ = writeln!(out, "            {key}: {{{pairs}}},");
             }
             let _ = writeln!(out, "            seeds: {},", record.seeds);
-            let _ = writeln!(out, "            solved_by: {},", quote_string(&record.solved_by));
+            let _ =
+                writeln!(out, "            solved_by: {},", quote_ron_string(&record.solved_by));
             for (key, value) in &record.rest {
                 let _ = writeln!(out, "            {key}: {value},");
             }
@@ -212,10 +214,6 @@ impl LearnerProgress {
         out.push_str("    },\n)\n");
         out
     }
-}
-
-pub(super) fn quote_string(text: &str) -> String {
-    format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
 /// Parses the progress file. Invalid content is reported as an error.

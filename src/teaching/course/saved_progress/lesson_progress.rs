@@ -7,8 +7,9 @@ use std::fmt::Write as _;
 
 use crate::kernel::OrderedMap;
 use crate::scenario::syntax_tree::SyntaxNode;
+use crate::simulation_texts::escaping::quote_ron_string;
 
-use super::learner_progress::{VERSION, quote_string};
+use super::learner_progress::VERSION;
 use crate::assets::ron_loader::RonLoader;
 use crate::lessons::lesson_positions::{anchor, locate};
 
@@ -107,21 +108,23 @@ impl LessonProgress {
     /// Serializes the progress file.
     pub fn to_text(&self) -> String {
         fn format_map<T>(all: &OrderedMap<String, T>, value: impl Fn(&T) -> String) -> String {
-            let pairs =
-                all.iter().map(|(key, entry)| format!("{}: {}", quote_string(key), value(entry)));
+            let pairs = all
+                .iter()
+                .map(|(key, entry)| format!("{}: {}", quote_ron_string(key), value(entry)));
             format!("{{{}}}", pairs.collect::<Vec<_>>().join(", "))
         }
-        let word = |outcome: &AnswerOutcome| quote_string(outcome.as_str());
-        let last = quote_string(&self.last);
+        let word = |outcome: &AnswerOutcome| quote_ron_string(outcome.as_str());
+        let last = quote_ron_string(&self.last);
         let mut out = format!("(\n    version: {VERSION},\n    last: {last},\n    chapters: {{\n");
         for (id, chapter) in &self.chapters {
             let (step, reached, read) = (chapter.step, chapter.reached, chapter.is_read);
             // Writing to a String cannot fail.
-            let _ = writeln!(out, "        {}: (", quote_string(id));
+            let _ = writeln!(out, "        {}: (", quote_ron_string(id));
             let _ = writeln!(out, "            step: {step}, reached: {reached}, read: {read},");
             for (key, number) in [("step", step), ("reached", reached)] {
                 if let Some(anchor) = anchor(id, number) {
-                    let _ = writeln!(out, "            {key}_anchor: {},", quote_string(&anchor));
+                    let _ =
+                        writeln!(out, "            {key}_anchor: {},", quote_ron_string(&anchor));
                 }
             }
             let _ = writeln!(

@@ -9,6 +9,7 @@ use prova_http_server::{Kubeconfig, LoopbackClient};
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
+use crate::ui_texts::escaping::single_quote;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -106,7 +107,7 @@ pub(crate) fn export_commands(path: &Path) -> Vec<String> {
 /// The commands that set `KUBECONFIG` in sh, PowerShell and cmd.
 fn shell_assignments(path: &str) -> [String; 3] {
     [
-        format!("export KUBECONFIG='{}'", path.replace('\'', r"'\''")),
+        format!("export KUBECONFIG={}", single_quote(path)),
         format!("$env:KUBECONFIG = '{}'", path.replace('\'', "''").replace('’', "’’")),
         format!("set \"KUBECONFIG={path}\""),
     ]

@@ -5,9 +5,9 @@ use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::EarlierProblem;
 use crate::narration::number_format::format_count;
-use crate::prompt_shell::quote_word;
 use crate::scenario::settings;
 use crate::ui_texts::dashboard::views::why::CauseViewText;
+use crate::ui_texts::escaping::quote_word;
 use crate::ui_texts::{Key as _, Lang};
 
 const REMEDY_PREFIX: &str = "remedy/";

@@ -13,6 +13,7 @@ use crate::kernel::OrderedSet;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::escaping::quote_ron_string;
 
 use super::Exercises;
 use super::open_exercise::ExerciseSession;
@@ -131,8 +132,7 @@ impl Exercises {
 ///
 /// Errors: a message that names the expected type of answer.
 fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, ExercisePanelText> {
-    let quoted =
-        |word: &str| format!("\"{}\"", word.trim().replace('\\', "\\\\").replace('"', "\\\""));
+    let quoted = |word: &str| quote_ron_string(word.trim());
     match &question.is {
         ExpectedAnswer::Order(ordered) => {
             let offered = shuffled_options(&ordered.is);

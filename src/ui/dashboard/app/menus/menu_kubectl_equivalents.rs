@@ -4,8 +4,8 @@ use serde_json::json;
 
 use crate::api::{Deployment, ObjectKey, Pod, Resource as _};
 use crate::observe::Observation;
-use crate::prompt_shell::quote_word;
 use crate::scenario::steps::Action;
+use crate::ui_texts::escaping::quote_word;
 
 /// Returns `None` if kubectl has no equivalent, for example for a fault.
 ///
