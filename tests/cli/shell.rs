@@ -112,11 +112,10 @@ echo new > sub/new.txt; save sub/new.txt\nsave a.txt || echo kept";
 fn scripts_from_windows_run_at_the_prompt_but_not_in_a_pod() {
     let dir = empty_folder("encodings");
     let text = "\u{feff}#!/bin/sh\r\nif true; then\r\necho Ayşe\r\nfi\r\n";
-    let encodings: [Vec<u8>; 4] = [
+    let encodings: [Vec<u8>; 3] = [
         text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
         text.as_bytes().to_vec(),
-        b"#!/bin/sh\r\nif true; then\r\necho Ay\xfee\r\nfi\r\n".to_vec(),
     ];
     for bytes in encodings {
         fs::write(dir.join("a.sh"), bytes).unwrap();
@@ -130,6 +129,42 @@ fn scripts_from_windows_run_at_the_prompt_but_not_in_a_pod() {
 k cp a.sh p:/tmp/a.sh; k exec p -- sh /tmp/a.sh || echo failed";
     let stderr = assert_prints("shell", script, &dir, "failed\n");
     assert!(stderr.contains("syntax error"), "{stderr}");
+}
+
+#[test]
+fn a_script_that_is_not_utf8_is_refused() {
+    let dir = empty_folder("script-in-code-page");
+    fs::write(dir.join("a.sh"), b"#!/bin/sh\ncat <<EOF\nAy\xfee\nEOF\n").unwrap();
+    for script in ["sh a.sh", "./a.sh", ". ./a.sh", "cat a.sh | sh"] {
+        let (code, stdout, stderr) = run("shell", script, &dir);
+        assert!(code != 0 && stdout.is_empty(), "{script}: {stdout}");
+        assert!(stderr.contains("line 3 is not UTF-8 text; save"), "{script}: {stderr}");
+    }
+
+    // The second script is too long to be checked before it starts.
+    for (padding, line, expected) in [(0, 4, ""), (2_000, 2_004, "first\n")] {
+        let start = format!("echo first\n{}cat <<EOF\npart\n", "# comment\n".repeat(padding));
+        fs::write(dir.join("a.sh"), [start.as_bytes(), b"Ay\xfee\nEOF\n"].concat()).unwrap();
+        let mut command = crate::program::command();
+        command.args(["shell", "--lang=en"]).current_dir(&dir);
+        let output = command.stdin(fs::File::open(dir.join("a.sh")).unwrap()).output().unwrap();
+        assert_eq!((process_exit_code(&output), stdout_text(&output).as_str()), (3, expected));
+        assert!(stderr_text(&output).contains(&format!("line {line} is not UTF-8")));
+    }
+}
+
+#[test]
+fn a_manifest_with_invalid_bytes_is_applied_with_a_warning() {
+    let dir = empty_folder("manifest-in-code-page");
+    let manifest = b"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: Ay\xfee}\n";
+    fs::write(dir.join("a.yaml"), manifest).unwrap();
+    for apply in
+        ["k apply -f a.yaml", "cp a.yaml b.yaml; k apply -f b.yaml", "k apply -f - < a.yaml"]
+    {
+        let script = format!("{apply} > /dev/null; k get cm a -o jsonpath={{.data.a}}; echo");
+        let stderr = assert_prints("shell", &script, &dir, "Ay\u{fffd}e\n");
+        assert!(stderr.contains(":4:13: ") && stderr.contains("as UTF-8 (P0008)"), "{stderr}");
+    }
 }
 
 #[test]

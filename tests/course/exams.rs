@@ -226,7 +226,7 @@ fn class_lists_of_spreadsheets_give_the_same_codes_and_bad_ones_name_their_line(
     assert!(codes.contains("\nAyşe Işık,007,,,") && codes.contains("\n'=Can Er,008,,,"), "{codes}");
     for list in [
         "\u{feff}\"First name\",\"Last name\",\"ID number\",Groups\nAyşe,Işık,007,\"a,b\"\n=Can,Er,008,a\n=Can,Er,008,b".as_bytes(),
-        b"BIL 304;;;\r\n\r\nNo;\xd6\xf0renci No;ADI;SOYADI\r\n1;007;Ay\xfee;I\xfe\xfdk\r\n2;008; =Can ;Er\r\n;;;\r\n-;-;-;-\r\n;;Toplam: 2;\r\n",
+        "BIL 304;;;\r\n\r\nNo;Öğrenci No;ADI;SOYADI\r\n1;007;Ayşe;Işık\r\n2;008; =Can ;Er\r\n;;;\r\n-;-;-;-\r\n;;Toplam: 2;\r\n".as_bytes(),
         codes.as_bytes(),
     ] {
         assert_eq!(issue(list, "plum"), (0, codes.clone()));

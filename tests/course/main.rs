@@ -13,6 +13,8 @@ mod class_files;
 mod class_layouts;
 mod class_lists;
 mod class_report;
+mod class_workbooks;
+mod encodings;
 mod exams;
 mod exercises;
 mod fairness;

@@ -46,7 +46,7 @@ pub use host::{
     signals,
 };
 pub use network::{NetworkReply, NetworkRequest};
-pub use process_table::ProcessTable;
+pub use process_table::{DecodedScript, ProcessTable};
 pub use program_model::{
     Certainty, OutputTarget, Position, ProgramBehavior, ProgramCall, ProgramModels,
     RequiredRequest, Wrapper, is_endless_device,

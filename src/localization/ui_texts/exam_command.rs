@@ -64,8 +64,40 @@ crate::texts! {
         SecondCause { tr: "--level 3 ile ikinci bir neden ekleyin", en: "add a second cause with --level 3" },
         OwnCauses { tr: "--course ile kendi nedenlerinizi ekleyin", en: "add your own with --course" },
         NotText {
-            tr: "bu dosya düz metin tablosu değil; hesap tablosunu CSV olarak kaydedin",
-            en: "this is not a text file with a plain table; save the spreadsheet as CSV",
+            tr: "bu dosya düz metin tablosu değil; listeyi .xlsx, .ods ya da “CSV UTF-8” olarak kaydedin",
+            en: "this is not a text file with a plain table; save the list as .xlsx, .ods or “CSV UTF-8”",
+        },
+        ListNotUtf8 {
+            tr: "bu satır UTF-8 metni değil; dosyayı UTF-8 olarak (Excel'de “CSV UTF-8”) ya da parolasız bir .xlsx veya .ods çalışma kitabı olarak kaydedin",
+            en: "this line is not UTF-8 text; save it as UTF-8 (“CSV UTF-8” in Excel), or as an .xlsx or .ods workbook without a password",
+        },
+        OutNotUtf8 {
+            tr: "{file} okunamadığı için üzerine yazılmadı: {line}. satır UTF-8 metni değil; dosyayı UTF-8 olarak (Excel'de “CSV UTF-8”) kaydedin ya da başka bir ad verin",
+            en: "{file} cannot be read, so it is not overwritten: line {line} is not UTF-8 text; save it as UTF-8 (“CSV UTF-8” in Excel), or give another name",
+        },
+        WorkbookDamaged {
+            tr: "dosya bozuk, parolalı ya da bir çalışma kitabı değil ({reason}); listeyi yeniden .xlsx, .ods ya da “CSV UTF-8” olarak kaydedin",
+            en: "the file is damaged, has a password, or is not a workbook ({reason}); save the list again as .xlsx, .ods or “CSV UTF-8”",
+        },
+        WorkbookTooLarge {
+            tr: "çalışma kitabı çok büyük (açılmış hâli en çok {size} olabilir); yalnızca listeyi yeni bir çalışma kitabına kopyalayın ya da “CSV UTF-8” olarak kaydedin",
+            en: "the workbook is too large (at most {size} when unpacked); copy only the list into a new workbook, or save it as “CSV UTF-8”",
+        },
+        SheetTooLarge {
+            tr: "“{sheet}” sayfası çok büyük: {row}. satıra kadar uzanıyor; listenin dışında kalan hücreleri silin ya da yalnızca listeyi yeni bir çalışma kitabına kopyalayın",
+            en: "the sheet “{sheet}” is too large: it reaches row {row}; delete the cells outside the list, or copy only the list into a new workbook",
+        },
+        UnsavedFormula {
+            tr: "“{sheet}” sayfasının {row}. satırındaki formülün sonucu dosyada yok; dosyayı bir hesap tablosu programında açıp yeniden kaydedin",
+            en: "the file lacks the result of a formula in row {row} of the sheet “{sheet}”; open it in a spreadsheet program and save it again",
+        },
+        SeveralSheets {
+            tr: "liste birden çok sayfada olabilir: {sheets}; öğrencileri tek sayfada toplayıp diğer sayfaları gizleyin ya da silin",
+            en: "several sheets may hold the list: {sheets}; put the students on one sheet, and hide or delete the others",
+        },
+        SkippedSheets {
+            tr: "uyarı: yalnızca “{sheet}” sayfası okundu; şu sayfalarda sınıf listesi başlıkları yok: {sheets}",
+            en: "warning: only the sheet “{sheet}” was read; these have no headings of a class list: {sheets}",
         },
         Garbled {
             tr: "bu satırdaki harfler bozulmuş; listeyi “CSV UTF-8” olarak kaydedin; Prova'nın çıktısını kaydederken > yerine --out kullanın",

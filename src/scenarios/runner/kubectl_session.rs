@@ -7,7 +7,9 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span, StableSort as _};
-use crate::simulation_texts::Lang;
+use crate::scenario::text_encoding::decode;
+use crate::simulation_texts::diagnostics::input::InputLimitMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::api_clients::{ClientOutput, OpenClientRequests};
 use super::run::Run;
@@ -47,6 +49,7 @@ pub struct KubectlSession {
     has_shell: bool,
     /// The text that the editor has returned, until the command asks for its documents.
     edited: Option<Vec<u8>>,
+    lang: Lang,
 }
 
 #[derive(Debug)]
@@ -77,6 +80,7 @@ impl KubectlSession {
             stdout: Vec::new(),
             has_shell: false,
             edited: None,
+            lang: Lang::En,
             stderr: String::new(),
         })
     }
@@ -114,9 +118,10 @@ impl KubectlSession {
         };
     }
 
-    /// Sets the language of the descriptions that `explain` prints. The default is English.
+    /// Sets the language of Prova's warnings and of the descriptions that `explain` prints. The default is English.
     #[doc(hidden)]
     pub fn set_lang(&mut self, lang: Lang) {
+        self.lang = lang;
         self.invocation.set_turkish(lang == Lang::Tr);
     }
 
@@ -169,7 +174,7 @@ impl KubectlSession {
                 IoRequest::Sleep { millis } => SessionState::Sleeping(now + Span::millis(millis)),
                 IoRequest::Manifests(path) => match edited {
                     Some(bytes) => SessionState::Ready(
-                        parse_documents(vec![(path, bytes)]).unwrap_or_else(IoReply::Failed),
+                        self.parse_manifests(vec![(path, bytes)]).unwrap_or_else(IoReply::Failed),
                     ),
                     None => SessionState::Blocked(KubectlProgress::NeedsManifests(path)),
                 },
@@ -202,7 +207,7 @@ impl KubectlSession {
                 IoReply::Bytes(bytes)
             }),
             SessionState::Blocked(KubectlProgress::NeedsManifests(_)) => {
-                files.and_then(parse_documents)
+                files.and_then(|files| self.parse_manifests(files))
             }
             SessionState::Blocked(KubectlProgress::Waiting | KubectlProgress::Exited(_))
             | SessionState::Ready(_)
@@ -212,6 +217,25 @@ impl KubectlSession {
             | SessionState::Sleeping(_) => return,
         };
         self.state = SessionState::Ready(answer.unwrap_or_else(IoReply::Failed));
+    }
+
+    /// Parses manifest files, and warns of each that has invalid bytes.
+    fn parse_manifests(&mut self, files: Vec<(String, Vec<u8>)>) -> Result<IoReply, String> {
+        let mut texts = Vec::new();
+        for (name, bytes) in files {
+            let decoded = decode(bytes);
+            if let Some(warning) = decoded.warning(&name, self.lang)
+                && !decoded.text.contains('\0')
+            {
+                self.stderr += &["[prova] ", &warning, "\n"].concat();
+            } else if let Some(line) = decoded.unreadable_line() {
+                let reason =
+                    InputLimitMessage::NotUtf8.fill(self.lang, &[("line", line.to_string())]);
+                return Err(format!("error parsing {name}: {reason}"));
+            }
+            texts.push((name, decoded.text.into_bytes()));
+        }
+        parse_documents(texts)
     }
 
     /// Takes the stdout and stderr written since the last call.

@@ -3,7 +3,7 @@
 
 use crate::kernel::StableSort as _;
 
-use super::insert_source_entry::{parse_scenario, strip_bom};
+use super::insert_source_entry::parse_scenario;
 use super::plan::{Plan, step_manifest};
 use super::schema::ManifestSource;
 use super::source::{Sources, Span, resolve_relative_path};
@@ -23,11 +23,11 @@ pub fn inline_scenario(
     plan: &Plan,
     sources: &dyn Sources,
 ) -> ScenarioSource {
-    let text = strip_bom(&source.text);
+    let text = source.text.as_str();
     let Some(scenario) = parse_scenario(text) else { return source };
     let inline = |path: &str| {
         let text = sources.read(&resolve_relative_path(&source.name, path)).ok()?;
-        Some(format_inline(&strip_bom(&text).replace("\r\n", "\n")))
+        Some(format_inline(&text.replace("\r\n", "\n")))
     };
     let listed = scenario.apply.iter().chain(&scenario.programs);
     let listed = listed.filter_map(|manifest| inline_source(manifest, &inline));
@@ -46,9 +46,8 @@ pub fn inline_scenario(
 pub fn inline_step(text: &str, action: &Action, scenario: &str, sources: &dyn Sources) -> String {
     let inline = |path: &str| {
         let text = sources.read(&resolve_relative_path(scenario, path)).ok()?;
-        Some(format!("inline({:?})", strip_bom(&text)))
+        Some(format!("inline({text:?})"))
     };
-    let text = strip_bom(text);
     replace_all(text, Vec::from_iter(inline_action(action, Span::new(0, text.len()), &inline)))
 }
 

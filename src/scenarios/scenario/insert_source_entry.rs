@@ -28,7 +28,6 @@ pub fn append_list_entries(
     list: &str,
     entries: impl IntoIterator<Item = String>,
 ) -> Option<String> {
-    let text = strip_bom(text);
     let root = parse_tree(text)?;
     let Value::Fields(_, fields) = &root.value else { return None };
     let entry = entries.into_iter().collect::<Vec<_>>().join(",\n        ");
@@ -45,7 +44,6 @@ pub fn append_list_entries(
 
 /// Sets the field at `path`, creating missing fields. Returns `None` if the text is not a scenario.
 pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
-    let text = strip_bom(text);
     let root = parse_tree(text)?;
     let mut node = &root;
     for (depth, name) in path.iter().enumerate() {
@@ -84,7 +82,6 @@ pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
 /// Sets a flag, keeping the name that the scenario already uses for it. Returns `None` if the flag is unknown
 /// or the text is not a scenario.
 pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
-    let text = strip_bom(text);
     let Ok(full) = settings::find(name).map(|setting| setting.full_name()) else {
         // A compound flag is expanded into its individual settings.
         let all = settings::resolve(name, value).ok()?;
@@ -104,7 +101,6 @@ pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
 /// Replaces the nodes with `count` workers n1, n2, … based on the first group. Returns `None` if the text is
 /// not a scenario.
 pub fn with_nodes(text: &str, count: u32) -> Option<String> {
-    let text = strip_bom(text);
     let root = parse_tree(text)?;
     let groups = find_field(&root, "cluster").and_then(|cluster| find_field(cluster, "nodes"));
     let first = match groups.map(|groups| &groups.value) {
@@ -179,11 +175,6 @@ pub fn is_valid_ron(text: &str) -> bool {
     parse_tree(text).is_some()
 }
 
-/// Strips the byte order mark, because span offsets do not include it.
-pub(super) fn strip_bom(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
-}
-
 pub(super) fn parse_tree(text: &str) -> Option<SyntaxNode> {
     let mut files = SourceFiles::new();
     let id = files.add("scenario", text);
@@ -207,7 +198,6 @@ pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
 /// Returns `None` if the text is not a scenario.
 #[doc(hidden)]
 pub fn map_paths(text: &str, old: &str, reference: &dyn Fn(&str) -> String) -> Option<String> {
-    let text = strip_bom(text);
     let root = parse_tree(text)?;
     let mut paths = Vec::new();
     collect_manifest_paths(&root, false, &mut paths);
@@ -315,8 +305,8 @@ mod tests {
     }
 
     #[test]
-    fn bom_and_crlf_do_not_shift_edits() {
-        let text = "\u{feff}// not\r\n(\r\n  a: None,\r\n  b: None,\r\n)\r\n";
+    fn crlf_does_not_shift_edits() {
+        let text = "// not\r\n(\r\n  a: None,\r\n  b: None,\r\n)\r\n";
         let first = with_field(text, &["a"], "48.5").expect("a text");
         assert_eq!(first, "// not\r\n(\r\n  a: 48.5,\r\n  b: None,\r\n)\r\n");
         let both = with_field(&first, &["b"], "\"x\"").expect("a text");

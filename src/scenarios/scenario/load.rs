@@ -118,7 +118,7 @@ pub fn classify_manifest_name(name: &str) -> Option<bool> {
 /// Whether the text starts with an attribute or a parenthesis, ignoring comments.
 #[doc(hidden)]
 pub fn looks_like_scenario(text: &str) -> bool {
-    let mut rest = text.trim_start_matches('\u{feff}').trim_start();
+    let mut rest = crate::text_encoding::without_mark(text).trim_start();
     while let Some((open, close)) =
         [("//", "\n"), ("/*", "*/")].into_iter().find(|(open, _)| rest.starts_with(open))
     {
@@ -222,7 +222,7 @@ impl<'s> ScenarioLoader<'s> {
     /// Reads a file, reporting a diagnostic on failure.
     fn read_or_report(&mut self, name: &str) -> Option<String> {
         match self.read_source_text(name) {
-            Ok(text) => Some(text),
+            Ok(text) => self.is_text(name, &text).then_some(text),
             Err(error) => {
                 let file = self.files.add(name, "");
                 self.diagnostics.push(read_error_diagnostic(

@@ -6,7 +6,7 @@
 use crate::kernel::StableSort as _;
 
 use super::expect::ExpectationSpec as _;
-use super::insert_source_entry::{parse_scenario, parse_tree, strip_bom};
+use super::insert_source_entry::{parse_scenario, parse_tree};
 use super::schema::Scenario;
 use super::source::Span;
 use super::syntax_tree::Value;
@@ -46,7 +46,6 @@ pub fn without_entries_after_end(text: &str) -> Option<String> {
 
 /// Removes the entry at index `number` from `list`. Returns `None` if there is no such entry.
 pub fn without_entry(text: &str, list: &str, number: usize) -> Option<String> {
-    let text = strip_bom(text);
     let root = parse_tree(text)?;
     let list = &root.entries().iter().find(|field| field.key == list)?.value;
     let Value::Seq(entries) = &list.value else { return None };

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::normalize_windows_paths::{is_absolute, normalize_path};
+use super::text_encoding::without_mark;
 
 #[doc(hidden)]
 pub use crate::aliases::source::*;
@@ -30,9 +31,9 @@ pub trait Sources {
     /// instead.
     fn keep_instead(&self, _name: &str, _text: &str) {}
 
-    /// Returns the encoding that was used to decode the file `name`, if the encoding had to be guessed.
-    fn guessed_encoding(&self, _name: &str) -> Option<&'static str> {
-        None
+    /// Whether invalid bytes were replaced when the file `name` was read. It then gets the warning P0008.
+    fn has_invalid_bytes(&self, _name: &str) -> bool {
+        false
     }
 
     /// Whether the files are stored work, such as a recording or an exercise's answer. A tab that earlier
@@ -173,9 +174,7 @@ impl SourceFile {
     /// Creates a source file, dropping a leading byte order mark.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> SourceFile {
         let mut text: String = text.into();
-        if text.starts_with('\u{feff}') {
-            text.drain(..'\u{feff}'.len_utf8());
-        }
+        text.drain(..text.len() - without_mark(&text).len());
         let breaks = text.match_indices('\n');
         let line_starts = std::iter::once(0).chain(breaks.map(|(at, _)| at + 1)).collect();
         SourceFile { name: name.into(), text, line_starts }

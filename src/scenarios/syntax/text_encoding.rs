@@ -1,100 +1,129 @@
-//! Detects the text encoding of an input file and decodes it.
+//! Decodes the bytes of a user's file: UTF-8, or UTF-16 with a byte order mark.
+//!
+//! No encoding is guessed, because a wrong guess would change letters without notice.
 
+use std::borrow::Cow;
+
+use crate::diagnostic::Diagnostic;
+use crate::render_diagnostics::render_single_line;
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::diagnostics::input;
+use crate::source::{FileId, SourceFile, SourceFiles, SourceLocation, Span};
+
+/// The result of [`decode`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DecodedFile {
     /// The text, without a byte order mark at its start.
     pub text: String,
-    /// The guessed encoding, if the file is not UTF-8 and has no byte order mark.
-    pub guessed_encoding: Option<&'static str>,
+    /// Whether invalid bytes were replaced with U+FFFD.
+    pub has_invalid_bytes: bool,
+    /// Whether the bytes were UTF-16.
+    pub is_utf16: bool,
 }
 
-/// The number of leading bytes examined to detect UTF-16 without a byte order mark.
-const SAMPLE_BYTES: usize = 4096;
-
-/// Decodes UTF-8, UTF-16 with or without a byte order mark, UTF-32 with one, and Windows-1254.
-///
-/// Never fails: a binary file keeps its zero bytes, which the YAML and RON parsers report with their
-/// location.
-pub fn decode(bytes: Vec<u8>) -> DecodedFile {
-    let (mut text, guessed_encoding) = match bytes.as_slice() {
-        [0xff, 0xfe, 0, 0, rest @ ..] => (decode_utf32(rest, u32::from_le_bytes), None),
-        [0, 0, 0xfe, 0xff, rest @ ..] => (decode_utf32(rest, u32::from_be_bytes), None),
-        [0xff, 0xfe, rest @ ..] => (decode_utf16(rest, u16::from_le_bytes), None),
-        [0xfe, 0xff, rest @ ..] => (decode_utf16(rest, u16::from_be_bytes), None),
-        data if is_utf16(data, 1) => (decode_utf16(data, u16::from_le_bytes), Some("UTF-16")),
-        data if is_utf16(data, 0) => (decode_utf16(data, u16::from_be_bytes), Some("UTF-16")),
-        _ => match String::from_utf8(bytes) {
-            Ok(text) => (text, None),
-            Err(error) => {
-                let bytes = error.as_bytes();
-                (decode_windows_1254(bytes), (!bytes.contains(&0)).then_some("Windows-1254"))
-            }
-        },
+/// Decodes a file as `kubectl` does. Lines that end with CR alone get LF instead.
+pub fn decode(mut bytes: Vec<u8>) -> DecodedFile {
+    let (decoded, encoding, has_invalid_bytes) = encoding_rs::UTF_8.decode(&bytes);
+    let mut text = match decoded {
+        Cow::Owned(text) => text,
+        // Reuse the buffer, because a cluster dump can be a gigabyte in size.
+        Cow::Borrowed(text) => {
+            let mark_bytes = bytes.len() - text.len();
+            bytes.drain(..mark_bytes);
+            String::from_utf8(bytes).unwrap_or_default()
+        }
     };
-    let bom_len = text.len() - text.trim_start_matches('\u{feff}').len();
-    text.drain(..bom_len);
+
+    // A program that kept the mark as a character writes a second one.
+    text.drain(..text.len() - without_mark(&text).len());
     if !text.contains('\n') && text.contains('\r') {
         text = text.replace('\r', "\n");
     }
-    DecodedFile { text, guessed_encoding }
+    DecodedFile { text, has_invalid_bytes, is_utf16: encoding != encoding_rs::UTF_8 }
 }
 
-/// Whether most byte pairs are ASCII code units, with the zero byte at index `high`.
-fn is_utf16(bytes: &[u8], high: usize) -> bool {
-    let (pairs, _) = bytes[..bytes.len().min(SAMPLE_BYTES)].as_chunks::<2>();
-    let is_ascii = |pair: &&[u8; 2]| pair[high] == 0 && (1..0x80).contains(&pair[1 - high]);
-    // Excludes UTF-8 with UTF-16 appended, which PowerShell's `>>` produces.
-    let starts_as_utf16 = pairs.iter().take(4).any(|pair| is_ascii(&pair));
-    starts_as_utf16 && pairs.iter().filter(is_ascii).count() * 2 > pairs.len()
+/// Removes the byte order mark from text that did not come from [`decode`], such as that of a library's caller.
+pub fn without_mark(text: &str) -> &str {
+    text.trim_start_matches('\u{feff}')
 }
 
-fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> String {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let chars = char::decode_utf16(pairs.iter().map(|pair| unit(*pair)));
-    let chars = chars.map(|ch| ch.unwrap_or(char::REPLACEMENT_CHARACTER));
-    chars.chain(truncation_marker(rest)).collect()
+impl DecodedFile {
+    /// The first line with an invalid byte or a NUL, for readers that must not accept either.
+    pub fn unreadable_line(&self) -> Option<usize> {
+        unreadable_line(&self.text, self.has_invalid_bytes)
+    }
+
+    /// The warning P0008 as one line, if bytes were replaced.
+    pub fn warning(&self, name: &str, lang: Lang) -> Option<String> {
+        self.has_invalid_bytes.then(|| render_invalid_bytes_warning(name, &self.text, lang))
+    }
 }
 
-fn decode_utf32(bytes: &[u8], unit: fn([u8; 4]) -> u32) -> String {
-    let (units, rest) = bytes.as_chunks::<4>();
-    let to_char =
-        |chunk: &[u8; 4]| char::from_u32(unit(*chunk)).unwrap_or(char::REPLACEMENT_CHARACTER);
-    units.iter().map(to_char).chain(truncation_marker(rest)).collect()
+/// See [`DecodedFile::unreadable_line`].
+pub fn unreadable_line(text: &str, has_invalid_bytes: bool) -> Option<usize> {
+    let replaced = has_invalid_bytes.then(|| text.find(char::REPLACEMENT_CHARACTER)).flatten();
+    let at = replaced.into_iter().chain(text.find('\0')).min()?;
+    Some(text[..at].matches('\n').count() + 1)
 }
 
-/// Returns a NUL if the file ends in the middle of a character, so that the parsers report it.
-fn truncation_marker(rest: &[u8]) -> Option<char> {
-    (!rest.is_empty()).then_some('\0')
+/// The warning P0008 for a file that had invalid bytes, at its first replacement character.
+pub fn invalid_bytes_warning(id: FileId, file: &SourceFile) -> Diagnostic {
+    let at = file.text.find(char::REPLACEMENT_CHARACTER).unwrap_or(0);
+    let location = SourceLocation { file: id, span: Span::new(at, at) };
+    Diagnostic::warning(&input::INVALID_BYTES, location).arg("file", file.name.as_str())
 }
 
-/// Valid UTF-8 lines are kept as is, because a file may mix encodings from two editors.
-fn decode_windows_1254(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len());
-    for line in bytes.split_inclusive(|byte| *byte == b'\n') {
-        match std::str::from_utf8(line) {
-            Ok(line) => text.push_str(line),
-            Err(_) => text.extend(line.iter().copied().map(windows_1254_char)),
+/// Renders [`invalid_bytes_warning`] as one line that begins with the file's name.
+pub fn render_invalid_bytes_warning(name: &str, text: &str, lang: Lang) -> String {
+    let mut files = SourceFiles::new();
+    let id = files.add(name, text);
+    let Some(file) = files.get(id) else { return String::new() };
+    format!("{name}:{}", render_single_line(&invalid_bytes_warning(id, file), &files, lang))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXT: &str = "kind: x\nname: “Iğdır’da İŞ” – 5 €\n";
+
+    fn utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        text.encode_utf16().flat_map(unit).collect()
+    }
+
+    #[test]
+    fn utf8_and_marked_utf16_give_the_same_text() {
+        let marked = format!("\u{feff}{TEXT}");
+        for bytes in [
+            TEXT.into(),
+            marked.clone().into(),
+            format!("\u{feff}{marked}").into(),
+            TEXT.replace('\n', "\r").into(),
+            utf16(&marked, u16::to_le_bytes),
+            utf16(&marked, u16::to_be_bytes),
+        ] {
+            let decoded = decode(bytes);
+            assert_eq!((decoded.text.as_str(), decoded.unreadable_line()), (TEXT, None));
         }
     }
-    text
-}
 
-/// Windows-1254 is Latin-1 with six Turkish letters, and punctuation in place of the C1 controls.
-fn windows_1254_char(byte: u8) -> char {
-    const NONE: char = char::REPLACEMENT_CHARACTER;
-    const FROM_0X80: [char; 32] = [
-        '€', NONE, '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', NONE, NONE, NONE, NONE,
-        '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', NONE, NONE, 'Ÿ',
-    ];
-    match byte {
-        0x80..=0x9f => FROM_0X80[usize::from(byte - 0x80)],
-        0xd0 => 'Ğ',
-        0xdd => 'İ',
-        0xde => 'Ş',
-        0xf0 => 'ğ',
-        0xfd => 'ı',
-        0xfe => 'ş',
-        _ => char::from(byte),
+    #[test]
+    fn other_encodings_are_not_guessed() {
+        let code_page = decode(b"a\nAy\xfee\n".to_vec());
+        assert_eq!(code_page.text, "a\nAy\u{fffd}e\n");
+        assert_eq!(code_page.unreadable_line(), Some(2));
+        let warning = code_page.warning("a.yaml", Lang::En).expect("a warning");
+        assert!(warning.starts_with("a.yaml:2:3: ") && warning.ends_with("(P0008)"), "{warning}");
+
+        let utf32 = "\u{feff}a\n".chars().flat_map(|ch| u32::from(ch).to_le_bytes()).collect();
+        for bytes in [utf16("a\n", u16::to_le_bytes), utf32] {
+            assert_eq!(decode(bytes).unreadable_line(), Some(1));
+        }
+    }
+
+    #[test]
+    fn a_written_replacement_character_is_valid() {
+        let decoded = decode("a\u{fffd}".into());
+        assert_eq!((decoded.unreadable_line(), decoded.warning("a", Lang::En)), (None, None));
     }
 }

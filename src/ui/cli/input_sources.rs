@@ -18,7 +18,7 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::load::{KUSTOMIZED, classify_manifest_name, looks_like_scenario};
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{ReadError, Sources};
-use crate::scenario::text_encoding::{DecodedFile, decode};
+use crate::scenario::text_encoding::{DecodedFile, decode, without_mark};
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::output_files::OutputFileText;
@@ -57,8 +57,8 @@ pub(super) struct InputSources {
     read: RefCell<OrderedMap<String, SharedSourceText>>,
     /// The contents of the input files after secrets have been redacted.
     redacted: RefCell<OrderedMap<String, SharedSourceText>>,
-    /// The guessed encodings, by file name.
-    guessed: RefCell<OrderedMap<String, &'static str>>,
+    /// Whether each file had invalid bytes when it was last read.
+    has_invalid_bytes: RefCell<OrderedMap<String, bool>>,
 }
 
 /// The error message for an unusable input argument.
@@ -73,8 +73,9 @@ impl InputSources {
 
     /// Creates an input source that reads only the file contents embedded in a recording.
     pub(super) fn from_recorded_texts(texts: OrderedMap<String, String>) -> Self {
-        let texts =
-            texts.into_iter().map(|(name, text)| (name, SharedSourceText::new(text))).collect();
+        // A recording of an early release can hold a file's byte order mark.
+        let share = |text: String| SharedSourceText::new(without_mark(&text).to_owned());
+        let texts = texts.into_iter().map(|(name, text)| (name, share(text))).collect();
         InputSources { texts, sealed: true, ..InputSources::default() }
     }
 
@@ -199,9 +200,7 @@ impl InputSources {
     }
 
     fn record_encoding(&self, name: &str, decoded: DecodedFile) -> String {
-        self.guessed
-            .borrow_mut()
-            .extend(decoded.guessed_encoding.map(|guess| (name.to_owned(), guess)));
+        self.has_invalid_bytes.borrow_mut().insert(name.to_owned(), decoded.has_invalid_bytes);
         decoded.text
     }
 
@@ -237,8 +236,8 @@ impl Sources for InputSources {
         self.catalog.clone()
     }
 
-    fn guessed_encoding(&self, name: &str) -> Option<&'static str> {
-        self.guessed.borrow().get(name).copied()
+    fn has_invalid_bytes(&self, name: &str) -> bool {
+        self.has_invalid_bytes.borrow().get(name) == Some(&true)
     }
 
     fn keep_instead(&self, name: &str, text: &str) {

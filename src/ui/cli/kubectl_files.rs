@@ -6,8 +6,9 @@ use std::fs::File;
 use std::io::{self, ErrorKind, IsTerminal as _, Read as _};
 use std::path::Path;
 
-use crate::scenario::limits::OBJECT_BYTES;
+use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES};
 use crate::scenario::load::classify_manifest_name;
+use crate::scenario::text_encoding::decode;
 use crate::ui_texts::Lang;
 
 use crate::cli::environment::env_var;
@@ -55,9 +56,9 @@ pub(crate) fn read_manifest_files(name: &str) -> KubectlFileResult {
         return Err(format!("error reading [{name}]: recognized file extensions are {extensions}"));
     }
     let read = |name: String| {
-        let text =
-            read_text_file::read(&name).map_err(|error| read_error_message(&name, &error))?;
-        Ok((name, text.into_bytes()))
+        let bytes = read_text_file::read_bytes_up_to(&name, FILE_BYTES)
+            .map_err(|error| read_error_message(&name, &error))?;
+        Ok((name, bytes))
     };
     names.into_iter().map(read).collect()
 }
@@ -82,6 +83,18 @@ pub(crate) fn edit_text(text: &str, lang: Lang) -> KubectlFileResult {
     edit_with(program.as_deref().unwrap_or("vi"), EDITED_OBJECT_FILE, text, lang)
 }
 
+/// Reads what the editor has saved, as UTF-8. Invalid bytes stay, so that no letter is lost and kubectl warns of them.
+fn read_edited_file(name: &str) -> KubectlFileResult {
+    let mut files = read_manifest_files(name)?;
+    for (_, bytes) in &mut files {
+        let decoded = decode(bytes.clone());
+        if !decoded.has_invalid_bytes {
+            *bytes = decoded.text.into_bytes();
+        }
+    }
+    Ok(files)
+}
+
 /// Lets `program` edit `text` in a file with this name. The file is in a folder for unsaved text, so what the editor
 /// has saved stays there if it fails, or if the terminal is closed.
 pub(crate) fn edit_with(program: &str, name: &str, text: &str, lang: Lang) -> KubectlFileResult {
@@ -97,7 +110,7 @@ pub(crate) fn edit_with(program: &str, name: &str, text: &str, lang: Lang) -> Ku
 
     let (file, had_terminal) = (path.to_string_lossy(), io::stdin().is_terminal());
     let files = match editor_command::build_editor_command(program, &file).status() {
-        Ok(status) if status.success() => read_manifest_files(&file),
+        Ok(status) if status.success() => read_edited_file(&file),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),
     };

@@ -118,6 +118,13 @@ fn dispatch(args: &[String], lang: Lang) -> CliExit {
     {
         return exit;
     }
-    let exit = (command.run)(&matches, &mut screen);
+    let mut exit = (command.run)(&matches, &mut screen);
+    if let Some(warning) = read_text_file::stdin_warning(lang) {
+        screen.error(&warning);
+    }
+    if let Some(refusal) = read_text_file::stdin_refusal(lang) {
+        screen.error(&refusal);
+        exit = CliExit::Invalid;
+    }
     screen.finish(exit)
 }

@@ -31,10 +31,9 @@ pub(super) fn args(lang: Lang) -> [Arg; 2] {
 pub(super) fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, String> {
     let mut names = string_values(matches, "ignore");
     if let Some(file) = string_value(matches, "ignore-file") {
-        let text = std::fs::read_to_string(&file)
+        let text = crate::cli::read_text_file::read_strictly(&file)
             .map_err(|error| format!("--ignore-file {file}: {error}"))?;
-        let lines = text.trim_start_matches('\u{feff}').lines();
-        let lines = lines.filter_map(|line| line.split('#').next());
+        let lines = text.lines().filter_map(|line| line.split('#').next());
         names.extend(lines.flat_map(str::split_whitespace).map(str::to_owned));
     }
     Ok(names)

@@ -131,9 +131,19 @@ pub fn grade_learner_files(
 ) -> (GradingUpdate, Option<Submission>) {
     let loaded = load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk });
     let errors = ron_loader::render_load_errors(&loaded, lang);
-    let Some(submission) = loaded.value else { return (GradingUpdate::Wrong(errors), None) };
+    let advice = exercise.encoding_warnings(&exercise.graded_files(disk), disk).join("\n");
+    let Some(submission) = loaded.value else {
+        let separator = if advice.is_empty() { "" } else { "\n\n" };
+        return (GradingUpdate::Wrong(advice + separator + &errors), None);
+    };
     let text = exercise.learner_text(disk);
     match grade_attempt(exercise, submission, lang) {
+        // The lost letters may be the only mistake, so the answer is not called wrong.
+        Ok(graded)
+            if !advice.is_empty() && graded.verdict.open.is_empty() && !graded.verdict.passed() =>
+        {
+            (GradingUpdate::Wrong(advice), None)
+        }
         Ok(graded) => {
             let pending_work = graded.wants_seeds().then(|| graded.work.clone());
             (GradingUpdate::Judged { text, attempt: Box::new(graded), saved }, pending_work)

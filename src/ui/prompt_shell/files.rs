@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use prova_shell::DecodedScript;
 use prova_shell::files::{Content, FileError, Inode};
 use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 use prova_shell::{Event, Files, Mount, NotSimulated, Pid, User, Volume};
@@ -16,6 +17,7 @@ use crate::course::exercise_revision::FINGERPRINT_FILE;
 use crate::course::incident_journal;
 use crate::kernel::SimTime;
 use crate::scenario::text_encoding::decode;
+use crate::ui_texts::diagnostics::input::InputLimitMessage;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -61,10 +63,14 @@ pub(super) fn host_name(path: &str) -> Option<&str> {
     if path == HOME { Some(".") } else { path.strip_prefix(HOME)?.strip_prefix('/') }
 }
 
-/// Decodes a script with the same encoding detection as a manifest, because users write both in the same
-/// editor.
-pub(super) fn script_text(bytes: &[u8]) -> String {
-    decode(bytes.to_vec()).text.replace("\r\n", "\n")
+/// Decodes a script like a manifest, because users write both in the same editor. A script with invalid bytes is
+/// refused, because it would write other letters than its author's.
+pub(super) fn decode_script(bytes: &[u8], lang: Lang) -> DecodedScript {
+    let decoded = decode(bytes.to_vec());
+    let refusal = decoded
+        .unreadable_line()
+        .map(|line| InputLimitMessage::NotUtf8.fill(lang, &[("line", line.to_string())]));
+    DecodedScript { text: decoded.text.replace("\r\n", "\n"), refusal }
 }
 
 fn is_within(path: &str, directory: &str) -> bool {
@@ -373,7 +379,7 @@ impl SessionFiles {
         } else {
             let bytes = entries.pop().unwrap_or_default().1;
             // Decode only six bytes, which is enough for a UTF-16 byte order mark followed by `#!`.
-            let is_script = script_text(&bytes[..bytes.len().min(6)]).starts_with("#!");
+            let is_script = decode(bytes[..bytes.len().min(6)].to_vec()).text.starts_with("#!");
             let mode = if is_script { 0o755 } else { 0o644 };
             (Content::File(bytes.into()), mode)
         };

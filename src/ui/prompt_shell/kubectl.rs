@@ -392,7 +392,6 @@ impl Workstation {
             };
             let named = |(file, bytes): (String, Vec<u8>)| {
                 let file = format!("{}/{file}", name.trim_end_matches('/'));
-                let bytes = if is_manifest { decode(bytes).text.into_bytes() } else { bytes };
                 (file.trim_end_matches('/').to_owned(), bytes)
             };
             match ready!(self.read_tree(&path, &is_wanted)) {

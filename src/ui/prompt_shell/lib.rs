@@ -75,7 +75,7 @@ use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 use background_writes::BackgroundWait;
-pub use command_line::{join_words, quote_word, with_kubectl};
+pub use command_line::{join_words, with_kubectl};
 use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
 pub use kubectl::separate_exec;
@@ -206,7 +206,10 @@ impl Workstation {
     /// Ends all processes and starts a new shell. The files stay.
     pub fn restart_shell(&mut self) {
         let env = [("HOME", HOME), ("PATH", "/usr/local/bin:/usr/bin:/bin"), ("USER", "student")];
-        self.table = ProcessTable::for_workstation(files::script_text);
+        self.table = ProcessTable::for_workstation(match self.lang {
+            Lang::Tr => |bytes| files::decode_script(bytes, Lang::Tr),
+            Lang::En => |bytes| files::decode_script(bytes, Lang::En),
+        });
         self.shell = self.table.spawn(Spawn {
             argv: vec!["bash".to_owned()],
             env: env.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),

@@ -6,7 +6,6 @@ use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
 use prova_scenario::insert_source_entry::rebase_paths;
 use prova_scenario::load::classify_manifest_name;
-use prova_scenario::text_encoding::decode;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use prova_ui_texts::shell::ShellText;
@@ -174,16 +173,15 @@ impl BrowserHost {
         if name.contains("://") {
             return Err(format!("unable to read URL {name:?}: download it and drop the file here"));
         }
-        let text =
-            |name: &str| Some((name.to_owned(), decode(self.read_file(name)?).text.into_bytes()));
+        let read = |name: &str| Some((name.to_owned(), self.read_file(name)?));
         let folder = name.trim_start_matches("./").trim_end_matches('/');
         let is_inside = |file: &&String| {
             let parent = file.rsplit_once('/').map_or("", |(folder, _)| folder);
             (parent == folder || parent.is_empty() && folder == ".")
                 && classify_manifest_name(file) == Some(true)
         };
-        let files = self.store.names().filter(is_inside).filter_map(|file| text(file));
-        let files: Vec<_> = text(name).into_iter().chain(files).collect();
+        let files = self.store.names().filter(is_inside).filter_map(|file| read(file));
+        let files: Vec<_> = read(name).into_iter().chain(files).collect();
         if files.is_empty() { Err(not_found_message(name)) } else { Ok(files) }
     }
 

@@ -15,7 +15,7 @@ use prova_scenario::load::{classify_manifest_name, load_manifests};
 use prova_scenario::render_diagnostics::to_json;
 use prova_scenario::source::Sources;
 use prova_scenario::source_from_arguments::scenario_source;
-use prova_scenario::text_encoding::decode;
+use prova_scenario::text_encoding::{decode, render_invalid_bytes_warning};
 use prova_scenario::{Overrides, load};
 use prova_ui_texts::Key as _;
 use prova_ui_texts::diagnostics::input::REFUSED_TAB;
@@ -46,16 +46,16 @@ impl BrowserHost {
 
     pub(crate) fn import_uploads(&mut self, files: Vec<Upload>) {
         let files = self.decode_uploads(files).into_iter();
-        self.import_files(files.map(|(name, bytes)| (name, decode(bytes).text)).collect());
+        self.import_files(files.map(|(name, bytes)| (name, decode(bytes))).collect());
     }
 
     /// Adds uploaded files. Progress files are merged into the stored progress.
     pub(crate) fn add_files(&mut self, files: Vec<Upload>, purpose: UploadPurpose) {
         let (mut names, mut progress) = (Vec::new(), Vec::new());
         for (name, bytes) in self.decode_uploads(files) {
-            let text = String::from_utf8_lossy(&bytes);
-            if progress_file_for(&text).is_some() {
-                progress.push((name, text.into_owned()));
+            let decoded = decode(bytes.clone());
+            if progress_file_for(&decoded.text).is_some() {
+                progress.push((name, decoded));
             } else {
                 self.store.dropped.insert(name.clone(), bytes);
                 names.push(name);
@@ -101,16 +101,22 @@ impl BrowserHost {
         let loaded = load(&names, &overrides, &sources);
         let error: String =
             ron_loader::render_load_errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();
+        let replaced = loaded.files.iter().filter(|file| sources.has_invalid_bytes(&file.name));
+        let warnings =
+            replaced.map(|file| render_invalid_bytes_warning(&file.name, &file.text, lang));
+        let warnings = Vec::from_iter(warnings).join("\n");
         let Some(mut plan) = loaded.value else {
             let first =
                 loaded.diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error);
             let file = first.and_then(|found| loaded.files.get(found.place.file));
+            // The loader keeps only white space of a file that it must not quote.
             let file = file.filter(|file| file.text.len() <= REPAIR_BYTES_MAX);
+            let file = file.filter(|file| file.text.is_empty() || !file.text.trim().is_empty());
             if let Some(file) = file.filter(|file| names == [file.name.as_str()]) {
                 let (name, text) = (file.name.clone(), file.text.clone());
                 self.outputs.push(PageCommand::Repair { name, text });
             }
-            return self.warn(error);
+            return self.warn(format!("{warnings}\n{error}").trim_start().to_owned());
         };
         let generated = scenario_source(&names, &overrides, &plan, &sources);
         // Inline the files now, while `sources` still holds the redacted cluster dump.
@@ -125,6 +131,8 @@ impl BrowserHost {
             self.app.open(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None })
         {
             self.warn(error);
+        } else if !warnings.is_empty() {
+            self.warn(warnings);
         }
     }
 

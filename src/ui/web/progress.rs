@@ -14,7 +14,9 @@ use prova_course::{LearnerProgress, practice};
 use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_scenario::format_version::NewerFormatVersion;
 use prova_scenario::source::InMemorySources;
+use prova_scenario::text_encoding::{DecodedFile, unreadable_line};
 use prova_ui_texts::Key as _;
+use prova_ui_texts::diagnostics::input::InputLimitMessage;
 
 use crate::host::BrowserHost;
 use crate::store::file_name;
@@ -150,10 +152,22 @@ impl BrowserHost {
     }
 
     /// Merges files from the CLI or from an export into browser storage.
-    pub(crate) fn import_files(&mut self, files: Vec<(String, String)>) {
+    pub(crate) fn import_files(&mut self, files: Vec<(String, DecodedFile)>) {
         let (lang, mut lines, mut imported, mut is_bad) =
             (self.lang(), Vec::new(), Vec::new(), false);
-        for (name, text) in files {
+        for (name, decoded) in files {
+            if stored_name(&name).is_some() {
+                if let Some(line) = unreadable_line(&decoded.text, false) {
+                    let reason =
+                        InputLimitMessage::NotUtf8.fill(lang, &[("line", line.to_string())]);
+                    lines.push(format!("{name}: {reason}"));
+                    is_bad = true;
+                    continue;
+                }
+                lines.extend(decoded.warning(&name, lang));
+                is_bad |= decoded.has_invalid_bytes;
+            }
+            let text = decoded.text;
             let is_copy = file_name(&name).contains(".bozuk");
             let outcome = match (progress_file_for(&text).filter(|_| !is_copy), stored_name(&name))
             {

@@ -9,7 +9,7 @@ use std::convert::Infallible;
 use prova_course::embedded_assets::{self, WorkspaceSources};
 use prova_dashboard::hosting::FileStore;
 use prova_scenario::source::{ReadError, Sources};
-use prova_scenario::text_encoding::decode;
+use prova_scenario::text_encoding::{decode, without_mark};
 
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {
@@ -140,7 +140,7 @@ pub(crate) fn file_name(name: &str) -> &str {
 impl Sources for BrowserStore {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let text = self.text(name).or_else(|| embedded_assets::text(name));
-        text.map(str::to_owned).ok_or(ReadError::NotFound)
+        text.map(|text| without_mark(text).to_owned()).ok_or(ReadError::NotFound)
     }
 }
 
@@ -210,6 +210,12 @@ impl Sources for BrowserSources<'_> {
         let found = found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)?;
         self.keep_instead(name, &found);
         Ok(found)
+    }
+
+    fn has_invalid_bytes(&self, name: &str) -> bool {
+        let dropped = &self.store.dropped;
+        let bytes = dropped.get(name).or_else(|| dropped.get(file_name(name)));
+        bytes.is_some_and(|bytes| decode(bytes.clone()).has_invalid_bytes)
     }
 
     fn keep_instead(&self, name: &str, text: &str) {

@@ -3,7 +3,6 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use prova::scenario::text_encoding::decode;
 use serde_json::json;
 
 use super::{CONFIG_MAP, WEB, check_files, check_manifest, parse_documents};
@@ -19,31 +18,7 @@ fn powershell_encode(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn all_supported_encodings_decode_to_the_same_text() {
-    let text = "name: “Iğdır’da İŞ, ÇÖĞÜş” – 5 €\nkind: x\n";
-    let with_bom = format!("\u{feff}{text}");
-    let windows =
-        b"name: \x93I\xf0d\xfdr\x92da \xdd\xde, \xc7\xd6\xd0\xdc\xfe\x94 \x96 5 \x80\nkind: x\n";
-    let rows = [
-        (text.as_bytes().to_vec(), None),
-        (with_bom.as_bytes().to_vec(), None),
-        (text.replace('\n', "\r").into_bytes(), None),
-        (encode_utf16(&with_bom, u16::to_le_bytes), None),
-        (encode_utf16(&with_bom, u16::to_be_bytes), None),
-        (with_bom.chars().flat_map(|ch| u32::from(ch).to_le_bytes()).collect(), None),
-        (encode_utf16(text, u16::to_le_bytes), Some("UTF-16")),
-        (encode_utf16(text, u16::to_be_bytes), Some("UTF-16")),
-        (windows.to_vec(), Some("Windows-1254")),
-    ];
-    for (bytes, guessed) in rows {
-        let decoded = decode(bytes);
-        assert_eq!((decoded.text.as_str(), decoded.guessed_encoding), (text, guessed));
-    }
-    assert_eq!(decode(["ş\n".as_bytes(), b"\xfe\n"].concat()).text, "ş\nş\n");
-}
-
-#[test]
-fn guessed_encoding_is_reported_and_mixed_encoding_is_rejected() {
+fn invalid_bytes_get_a_warning_and_a_nul_is_refused() {
     let dir = folder("input-encodings");
     let check = |bytes: &[u8]| {
         std::fs::write(dir.join("a.yaml"), bytes).unwrap();
@@ -51,12 +26,28 @@ fn guessed_encoding_is_reported_and_mixed_encoding_is_rejected() {
         (process_exit_code(&output), stdout_text(&output) + &stderr_text(&output))
     };
     let (exit, printed) = check(&[b"# ma\xf0aza\n", CONFIG_MAP.as_bytes()].concat());
-    assert!(exit == 0 && printed.contains("read as Windows-1254"), "{printed}");
+    assert!(exit == 0 && printed.contains("P0008") && printed.contains("a.yaml:1:5"), "{printed}");
+    let (exit, printed) = check(format!("# ma\u{fffd}aza\n{CONFIG_MAP}").as_bytes());
+    assert!(exit == 0 && !printed.contains("P0008"), "{printed}");
     let (exit, printed) = check(&encode_utf16(WEB, u16::to_le_bytes));
-    assert!(exit == 0 && printed.contains("read as UTF-16"), "{printed}");
+    assert!(exit == 3 && printed.contains("as UTF-8"), "{printed}");
     let (exit, printed) =
         check(&[CONFIG_MAP.as_bytes(), &encode_utf16(WEB, u16::to_le_bytes)].concat());
     assert!(exit == 3 && printed.contains("P0009") && printed.contains("a.yaml:4:2"), "{printed}");
+}
+
+#[test]
+fn a_nul_is_refused_in_a_scenario_and_in_the_files_that_it_names() {
+    let scenario = "(title: \"t\", apply: [\"a.yaml\"])";
+    let checked = check_files(&[("a.ron", &format!("// a\0\n{scenario}"))]);
+    assert_eq!(checked.diagnostics, ["P0009 1:5"]);
+
+    let dir = folder("input-nul");
+    std::fs::write(dir.join("a.ron"), scenario).unwrap();
+    std::fs::write(dir.join("a.yaml"), encode_utf16(WEB, u16::to_le_bytes)).unwrap();
+    let output = prova(&["check", "a.ron"], &dir);
+    let printed = stdout_text(&output) + &stderr_text(&output);
+    assert!(printed.contains("P0009") && printed.contains("a.yaml:1:2"), "{printed}");
 }
 
 /// The values are those that `kubectl annotate --local` 1.32 prints.

@@ -43,8 +43,14 @@ pub(super) struct LineReader {
     /// The delimiter of an open here-document. The command is not parsed again until this line arrives.
     delimiter: Option<String>,
     has_prompted: bool,
-    /// The bytes of a UTF-16 script read so far. They are decoded once the whole script has been read.
+    /// The bytes from the first line that is not UTF-8. They are decoded once the whole script has been read.
     undecoded: Vec<u8>,
+    /// The number of lines that the shell has read before `undecoded`.
+    line_count: usize,
+}
+
+fn is_utf8_text(line: &[u8]) -> bool {
+    !line.contains(&0) && str::from_utf8(line).is_ok()
 }
 
 impl LineReader {
@@ -127,7 +133,15 @@ pub(super) fn read_script(cx: &mut Context, path: &str) -> Result<Arc<str>, Stop
     let bytes = cx.known(path, cx.files.read(&cx.absolute(path)))?;
     let bytes = bytes.map_err(|reason| error(format!("can't open '{path}': {reason}")))?;
     cx.charge(bytes.len());
-    Ok(cx.script_text(&bytes).into())
+    script_text(cx, path, &bytes)
+}
+
+fn script_text(cx: &Context, name: &str, bytes: &[u8]) -> Result<Arc<str>, Stop> {
+    let script = cx.decode_script(bytes);
+    match script.refusal {
+        Some(reason) => Err(error(format!("{name}: {reason}"))),
+        None => Ok(script.text.into()),
+    }
 }
 
 impl Shell {
@@ -234,7 +248,7 @@ impl Shell {
         let is_encoded = cx.is_workstation() && cx.current().pid != cx.current().session;
         let line = match cx.read_line() {
             Input::Data(line)
-                if is_encoded && (line.contains(&0) || !reader.undecoded.is_empty()) =>
+                if is_encoded && (!is_utf8_text(&line) || !reader.undecoded.is_empty()) =>
             {
                 reader.undecoded.extend(line);
                 let size_bytes = reader.undecoded.len();
@@ -242,10 +256,13 @@ impl Shell {
                 return check_size(size_bytes).map(|()| Step::Continue);
             }
             Input::End if !reader.undecoded.is_empty() => {
-                self.push(Frame::Script(cx.script_text(&reader.undecoded).into(), 0));
+                // The lines before them count toward the line number of a refusal.
+                let mut bytes = vec![b'\n'; reader.line_count];
+                bytes.extend(&reader.undecoded);
+                self.push(Frame::Script(script_text(cx, "stdin", &bytes)?, 0));
                 return Ok(Step::Continue);
             }
-            Input::Data(line) if is_encoded => cx.script_text(&line),
+            Input::Data(line) if is_encoded => cx.decode_script(&line).text,
             Input::Data(line) => String::from_utf8_lossy(&line).into_owned(),
             Input::End if reader.size_bytes == 0 => return Ok(Step::Continue),
             Input::End => String::new(),
@@ -254,11 +271,13 @@ impl Shell {
                 return Ok(Step::Wait(None));
             }
         };
+        reader.line_count += 1;
         let Some(text) = reader.add_line(cx, &line, self.scope.syntax) else {
             self.push(Frame::Lines(reader));
             return Ok(Step::Continue);
         };
-        self.push(Frame::Lines(LineReader::default()));
+        let line_count = reader.line_count;
+        self.push(Frame::Lines(LineReader { line_count, ..LineReader::default() }));
         let parsed = parse_line(&text, self.scope.syntax, line.ends_with('\n'))
             .map_err(|reason| self.syntax_error(cx, &text, &reason))?;
         self.run_line(cx, parsed.node);

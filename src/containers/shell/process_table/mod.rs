@@ -63,7 +63,15 @@ pub struct ProcessTable {
     pub(crate) script_decoder: Option<ScriptDecoder>,
 }
 
-type ScriptDecoder = fn(&[u8]) -> String;
+type ScriptDecoder = fn(&[u8]) -> DecodedScript;
+
+/// The text of a script.
+#[derive(Debug)]
+pub struct DecodedScript {
+    pub text: String,
+    /// Why the script must not run, if its bytes are not text.
+    pub refusal: Option<String>,
+}
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Session {
@@ -95,7 +103,7 @@ impl ProcessTable {
 
     /// Creates the process table of a workstation. No process is PID 1. `decode` converts the bytes of a
     /// script to text.
-    pub fn for_workstation(decode: fn(&[u8]) -> String) -> Self {
+    pub fn for_workstation(decode: fn(&[u8]) -> DecodedScript) -> Self {
         Self { last_pid: 1, script_decoder: Some(decode), ..Self::default() }
     }
 

@@ -132,7 +132,7 @@ impl Context<'_> {
                 }
                 Err(error) => return self.fail_to_start(name, error),
             };
-        let head = self.script_text(&bytes[..bytes.len().min(256)]);
+        let head = self.decode_script(&bytes[..bytes.len().min(256)]).text;
         let interpreter = head.split('\n').next().and_then(|line| line.strip_prefix("#!"));
         // A shell runs a script without a `#!` line itself, but the container runtime does not. Source:
         // execve(2).

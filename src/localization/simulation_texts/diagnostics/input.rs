@@ -11,18 +11,19 @@ super::codes! {
               "A scenario can name any file that you may read. If the file does not look like a manifest, Prova \
                does not parse it and shows none of its lines, so somebody else's scenario cannot print your notes.";
     }
-    ENCODING_GUESSED = "P0008" {
-        "`{file}` adlı dosya UTF-8 değil, {encoding} olarak okundu; UTF-8 olarak kaydedin",
-        "file `{file}` is not UTF-8 and was read as {encoding}; save it as UTF-8";
-        page: "Dosyanın başında kodlamasını bildiren bir im (BOM) yok; Prova kodlamayı tahmin etti. `kubectl` \
-               tahmin etmez: Windows-1254 ile yazılmış Türkçe harfleri U+FFFD ile değiştirir, imsiz UTF-16'yı ise \
-               reddeder.",
-              "The file has no byte order mark that names its encoding, so Prova guessed. `kubectl` does not: it \
-               replaces the Turkish letters of Windows-1254 with U+FFFD, and refuses UTF-16 without the mark.";
+    INVALID_BYTES = "P0008" {
+        "`{file}` adlı dosya UTF-8 değil, bazı harfleri okunamadı; UTF-8 olarak kaydedin",
+        "file `{file}` is not UTF-8, so some of its letters could not be read; save it as UTF-8";
+        page: "Dosya büyük olasılıkla Windows-1254 gibi bir kod sayfasıyla kaydedilmiş. Prova kodlamayı tahmin \
+               etmez; `kubectl` gibi, geçersiz baytların yerine U+FFFD karakterini koyar. Bu, bir yorumda zararsızdır; \
+               bir değerde ise harfler kaybolur.",
+              "The file was probably saved in a code page such as Windows-1254. Prova does not guess the encoding. \
+               Like `kubectl`, it replaces invalid bytes with U+FFFD. That is harmless in a comment, but a value \
+               loses its letters.";
     }
     ZERO_BYTE = "P0009" {
-        "burada sıfır baytı var: dosya metin değil, yarım kalmış ya da bir bölümü UTF-16 ile yazılmış",
-        "there is a zero byte here: the file is not text, is cut off, or is partly written in UTF-16";
+        "burada sıfır baytı var: dosya metin değil ya da tamamı veya bir bölümü imsiz UTF-16 ile yazılmış",
+        "there is a zero byte here: the file is not text, or is at least partly UTF-16 without a byte order mark";
         help: "dosyanın tamamını UTF-8 olarak kaydedin", "save the whole file as UTF-8";
         page: "Metin dosyalarında sıfır baytı bulunmaz. Windows PowerShell'in `>>` işleci, UTF-8 bir dosyanın \
                sonuna UTF-16 ekler; onun yerine `Add-Content -Encoding utf8` kullanın.",
@@ -200,6 +201,10 @@ crate::texts! {
 crate::texts! {
     #[non_exhaustive]
     pub enum InputLimitMessage {
+        NotUtf8 {
+            tr: "{line}. satır UTF-8 metni değil; dosyayı UTF-8 olarak kaydedin",
+            en: "line {line} is not UTF-8 text; save the file as UTF-8",
+        },
         NotShown { tr: "… ve gösterilmeyen {count} bulgu daha", en: "… and {count} more, not shown" },
         FileTooLarge { tr: "dosya çok büyük; en çok {most} olabilir", en: "the file is too large; at most {most} is read" },
         ValueTooLong {

@@ -15,10 +15,10 @@ super::codes! {
     FILE_NOT_UTF8 = "P0002" {
         "`{file}` adlı dosya UTF-8 ile yazılmamış", "file `{file}` is not written in UTF-8";
         help: "dosyayı düzenleyicinizde UTF-8 olarak kaydedin", "save the file as UTF-8 in your editor";
-        page: "Kubernetes bildirim dosyaları ve Prova senaryoları UTF-8 metinleridir. `prova` komutu UTF-16 ve \
-               Windows-1254 dosyalarını da okur; Prova'yı kitaplık olarak kullanan bir program okumayabilir.",
+        page: "Kubernetes bildirim dosyaları ve Prova senaryoları UTF-8 metinleridir. `prova` komutu imli (BOM) \
+               UTF-16 dosyalarını da okur; Prova'yı kitaplık olarak kullanan bir program okumayabilir.",
               "Kubernetes manifests and Prova scenarios are UTF-8 texts. The `prova` command also reads UTF-16 \
-               and Windows-1254; a program that uses Prova as a library may not.";
+               with a byte order mark; a program that uses Prova as a library may not.";
     }
     FILE_UNREADABLE = "P0003" {
         "`{file}` adlı dosya okunamadı: {reason}", "file `{file}` could not be read: {reason}";

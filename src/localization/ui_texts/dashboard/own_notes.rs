@@ -14,7 +14,7 @@ crate::texts! {
             en: "This line is too long, so only its start is shown:",
         },
         Skipped { tr: "{file} atlandı: {reason}", en: "{file} was skipped: {reason}" },
-        Binary { tr: "metin dosyası değil", en: "it is not a text file" },
+        Binary { tr: "metin dosyası değil; UTF-8 olarak kaydedin", en: "it is not a text file; save it as UTF-8" },
         Document {
             tr: "yalnızca .md ve .txt dosyaları okunur; bu biçimlerden biriyle kaydedin",
             en: "only .md and .txt files are read; save it as one of those",
@@ -55,8 +55,8 @@ crate::texts! {
             en: "the notes in {folder} are too large (the limits are {size} and {lines} lines in all, and the largest file is {file}); name a subfolder or a single file",
         },
         NotText {
-            tr: "{file} bir metin dosyası değil; notlarınızı Markdown ya da düz metin olarak kaydedin",
-            en: "{file} is not a text file; save your notes as Markdown or plain text",
+            tr: "{file} bir metin dosyası değil; notlarınızı UTF-8 kodlamasıyla, Markdown ya da düz metin olarak kaydedin",
+            en: "{file} is not a text file; save your notes as Markdown or plain text in UTF-8",
         },
         NeedsScenario {
             tr: "notlar bir koşunun yanında gösterilir; bir senaryo adı da yazın:\n  {command}",

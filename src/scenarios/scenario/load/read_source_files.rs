@@ -4,11 +4,12 @@
 //! that are not manifests.
 
 use super::{LoadOutcome, ScenarioLoader};
-use crate::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue, Severity};
+use crate::diagnostic::{Diagnostic, PlaceholderValue, Severity};
 use crate::lookalike_characters::{self, LookalikeKind};
 use crate::manifest::Manifest;
 use crate::simulation_texts::diagnostics::{input, unreadable_files as file_texts};
 use crate::source::{FileId, ReadError, SourceLocation, Span};
+use crate::text_encoding::invalid_bytes_warning;
 use crate::yaml::text_prescan;
 use crate::{limits, load};
 
@@ -45,12 +46,26 @@ impl ScenarioLoader<'_> {
         text: &str,
         location: SourceLocation,
     ) -> bool {
+        if !self.is_text(name, text) {
+            return false;
+        }
         if load::looks_like_scenario(text) || !text_prescan::looks_like_manifest(text) {
             self.diagnostics
                 .push(Diagnostic::error(&input::NOT_A_MANIFEST, location).arg("file", name));
             return false;
         }
         self.is_within_limits(name, text)
+    }
+
+    /// Whether a file has no NUL. Otherwise reports its position, without quoting the file.
+    pub(super) fn is_text(&mut self, name: &str, text: &str) -> bool {
+        let Some(at) = text.find('\0') else { return true };
+        let blank: String =
+            text[..at].chars().map(|ch| if ch == '\n' { ch } else { ' ' }).collect();
+        let span = Span::new(blank.len(), blank.len());
+        let location = SourceLocation { file: self.files.add(name, blank), span };
+        self.diagnostics.push(Diagnostic::error(&input::ZERO_BYTE, location));
+        false
     }
 
     /// Checks a file against the input limits. If it exceeds one, only the line number is kept for the
@@ -119,19 +134,14 @@ impl ScenarioLoader<'_> {
         self.diagnostics.extend(cause);
     }
 
-    /// Finishes loading and emits a warning for each file whose encoding had to be guessed.
+    /// Finishes loading and emits a warning for each file that had invalid bytes.
     pub(super) fn finish<T>(mut self, value: Option<T>) -> LoadOutcome<T> {
-        let mut guesses = Diagnostics::new();
-        for (number, file) in
-            self.files.iter().enumerate().filter(|(_, file)| !file.text.is_empty())
-        {
-            let Some(encoding) = self.sources.guessed_encoding(&file.name) else { continue };
-            let at = file.text.find(|ch: char| !ch.is_ascii()).unwrap_or(0);
-            let location = SourceLocation { file: FileId(number), span: Span::new(at, at) };
-            let guess = Diagnostic::warning(&input::ENCODING_GUESSED, location);
-            guesses.push(guess.arg("file", file.name.as_str()).arg("encoding", encoding));
+        for (number, file) in self.files.iter().enumerate() {
+            let is_quoted = !file.text.trim_start().is_empty();
+            if is_quoted && self.sources.has_invalid_bytes(&file.name) {
+                self.diagnostics.push(invalid_bytes_warning(FileId(number), file));
+            }
         }
-        self.diagnostics.extend(guesses);
         LoadOutcome::new(value, self.files, self.diagnostics)
     }
 }

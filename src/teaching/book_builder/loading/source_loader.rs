@@ -10,6 +10,7 @@ use crate::course::topic_to_run_table::{self, TopicRow};
 use crate::kernel::StableSort as _;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::source::{ReadError, Sources};
+use crate::scenario::text_encoding::decode;
 use crate::scenario::{LoadOutcome, render_diagnostics};
 use crate::ui_texts::figures::FigureErrorText;
 use crate::ui_texts::{Key as _, Lang};
@@ -119,7 +120,8 @@ pub struct ProjectDirectory<'r>(pub &'r Path);
 
 impl Sources for ProjectDirectory<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        std::fs::read_to_string(self.0.join(name)).map_err(|_| ReadError::NotFound)
+        let decoded = decode(std::fs::read(self.0.join(name)).map_err(|_| ReadError::NotFound)?);
+        if decoded.has_invalid_bytes { Err(ReadError::NotUtf8) } else { Ok(decoded.text) }
     }
 }
 

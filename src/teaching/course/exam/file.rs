@@ -84,8 +84,7 @@ impl ExamFile {
     }
 
     pub fn parse(text: &str) -> Result<ExamFile, ExamError> {
-        let json =
-            Some(text.trim_start_matches('\u{feff}')).filter(|text| text.contains("prova.exam"));
+        let json = text.contains("prova.exam").then_some(text);
         let value: Value =
             json.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
         match value["schema"].as_str() {

@@ -14,6 +14,8 @@ use crate::scenario::source::{
 };
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::text_encoding::{render_invalid_bytes_warning, unreadable_line};
+use crate::simulation_texts::diagnostics::input::InputLimitMessage;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_revision::{strip_yaml_comments, workspace_path};
@@ -151,6 +153,22 @@ impl Exercise {
         texts.collect::<Vec<_>>().join("\n")
     }
 
+    /// The advice to save a file as UTF-8, for each of `files` that has invalid bytes or a NUL.
+    pub fn encoding_warnings(&self, files: &[String], disk: &dyn Sources) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for name in files {
+            let Ok(text) = disk.read(name) else { continue };
+            if let Some(line) = unreadable_line(&text, false) {
+                let args = [("line", line.to_string())];
+                warnings
+                    .push(format!("{name}: {}", InputLimitMessage::NotUtf8.fill(self.lang, &args)));
+            } else if disk.has_invalid_bytes(name) {
+                warnings.push(render_invalid_bytes_warning(name, &text, self.lang));
+            }
+        }
+        warnings
+    }
+
     /// Whether `text` equals one or all of the starter files, in either language.
     pub fn is_starter_text(&self, text: &str) -> bool {
         let text = strip_yaml_comments(text);
@@ -247,10 +265,6 @@ impl Sources for WithCoursePrograms<'_> {
 
     fn catalog_files(&self) -> Vec<String> {
         self.entries.clone()
-    }
-
-    fn guessed_encoding(&self, name: &str) -> Option<&'static str> {
-        self.sources.guessed_encoding(name)
     }
 
     fn is_stored_work(&self) -> bool {

@@ -294,7 +294,7 @@ fn write_canonical(node: &SyntaxNode, file: &str, out: &mut String) {
 
 /// Removes YAML comment lines and blank lines, and normalizes line endings.
 pub(super) fn strip_yaml_comments(text: &str) -> String {
-    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim_end);
+    let lines = text.lines().map(str::trim_end);
     let content = lines.filter(|line| !line.is_empty() && !line.trim_start().starts_with('#'));
     content.collect::<Vec<_>>().join("\n")
 }

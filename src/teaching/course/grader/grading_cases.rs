@@ -130,7 +130,7 @@ impl GradingRun<'_> {
         origin: SimTime,
     ) -> Result<Vec<PlannedStep>, String> {
         let path = embedded_assets::exercise_file_path(&exercise.id, "exercise.ron");
-        let text = embedded_assets::text(&path).unwrap_or_default().trim_start_matches('\u{feff}');
+        let text = embedded_assets::text(&path).unwrap_or_default();
         let planned = |step: &Step| {
             let (mut action, mut objects) = (step.action.clone(), Vec::new());
             // Only the step's source text has the placeholder and the manifest reference.

@@ -36,7 +36,7 @@ fn shorten(text: &str) -> String {
 
 impl<'j> Journal<'j> {
     pub(super) fn parse(text: &'j str) -> Journal<'j> {
-        let lines: Vec<&str> = text.trim_start_matches('\u{feff}').lines().collect();
+        let lines: Vec<&str> = text.lines().collect();
         let is_head = |line: &str| {
             [Lang::Tr, Lang::En].iter().any(|lang| GradingMessage::JournalHead.text(*lang) == line)
         };

@@ -69,7 +69,7 @@ pub fn adds_exec(old: &str, new: &str) -> bool {
 
 /// A journal's lines, without comments and blank lines.
 fn journal_lines(journal: &str) -> impl Iterator<Item = &str> {
-    let lines = journal.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let lines = journal.lines().map(str::trim);
     lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 

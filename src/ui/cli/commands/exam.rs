@@ -2,10 +2,13 @@
 
 pub(super) mod class_list;
 mod class_list_checks;
+pub(super) mod class_list_file;
 mod class_list_warnings;
+mod ods_scan;
 mod session;
 pub(super) mod storage;
 mod student;
+mod workbook;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -27,7 +30,8 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::{integer_value, string_value, string_values};
-use class_list::{STUDENT_COLUMNS, read_class_list};
+use class_list::STUDENT_COLUMNS;
+use class_list_file::read_class_list;
 use class_list_warnings::{find_row_numbers, find_stray_rows};
 
 pub(super) const VERB: SubcommandSpec =

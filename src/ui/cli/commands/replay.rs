@@ -153,18 +153,18 @@ fn is_runnable(name: &str) -> bool {
 }
 
 fn read_recording(file: &str, lang: Lang) -> Result<ParsedRecording, (String, CliExit)> {
-    let bytes = if file == "-" {
-        crate::cli::read_text_file::read_stdin().map(|input| input.text.into_bytes())
+    let decoded = if file == "-" {
+        crate::cli::read_text_file::read_stdin()
     } else {
-        crate::cli::read_text_file::read(file).map(String::into_bytes)
+        crate::cli::read_text_file::read_decoded(file)
     };
-    let bytes = bytes.map_err(|error| {
+    let text = decoded.and_then(crate::cli::read_text_file::require_text).map_err(|error| {
         let args = [("file", file.to_owned()), ("reason", describe_io_error(&error, lang))];
         let missing = error.kind() == std::io::ErrorKind::NotFound;
         let key = if missing { CliMessage::FileNotFound } else { CliMessage::FileUnreadable };
         (key.fill(lang, &args), CliExit::Io)
     })?;
-    let recording = ParsedRecording::parse(&String::from_utf8_lossy(&bytes), lang);
+    let recording = ParsedRecording::parse(&text, lang);
     recording.and_then(|recording| check_trace_versions(recording, lang)).map_err(|reason| {
         let args = [("file", file.to_owned()), ("reason", reason)];
         (CliMessage::NoRecording.fill(lang, &args), CliExit::Io)

@@ -11,6 +11,7 @@ use clap::{Arg, ArgMatches};
 
 use crate::course::embedded_assets;
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::scenario::text_encoding::without_mark;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
@@ -95,7 +96,7 @@ impl OutputKind {
                 _ => None,
             }
         } else {
-            OutputKind::of_table(text.trim_start_matches('\u{feff}').lines().next()?)
+            OutputKind::of_table(without_mark(text).lines().next()?)
         }
     }
 
@@ -174,12 +175,20 @@ pub(super) fn check_target(
     if inputs.iter().flat_map(std::fs::canonicalize).any(|input| is_input(&input)) {
         return Err(refuse(ExamText::OutIsInput, file, screen));
     }
-    let old =
-        read_text_file::read(file).map_err(|error| wrap_read_error(file, error).report(screen))?;
-    if metadata.len() > 0 && (kind.is_none() || OutputKind::of(&old) != kind) {
+    let old = read_text_file::read_decoded(file)
+        .map_err(|error| wrap_read_error(file, error).report(screen))?;
+    if let Some(line) = old.unreadable_line() {
+        let args = [("file", file), ("line", &line.to_string())];
+        return Err(report_failure(
+            screen,
+            &ExamText::OutNotUtf8.fill(screen.lang, &args),
+            CliExit::Io,
+        ));
+    }
+    if metadata.len() > 0 && (kind.is_none() || OutputKind::of(&old.text) != kind) {
         return Err(refuse(ExamText::OutIsOther, file, screen));
     }
-    Ok(old)
+    Ok(old.text)
 }
 
 fn refuse(reason: ExamText, file: &str, screen: &mut CliScreen) -> CliExit {

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use crate::cli::read_text_file;
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::ui_texts::Key as _;
@@ -24,7 +25,7 @@ pub(crate) fn load_course(folder: &str, screen: &mut CliScreen) -> Result<(), Cl
     let mut texts = OrderedMap::new();
     for dir in embedded_assets::COURSE_DIRS {
         if Path::new(folder).join(dir).is_dir() {
-            read_dir_recursive(Path::new(folder), dir, &mut texts)
+            read_dir_recursive(Path::new(folder), dir, &mut texts, screen)
                 .map_err(|error| error.report(screen))?;
         }
     }
@@ -61,6 +62,7 @@ fn read_dir_recursive(
     root: &Path,
     dir: &str,
     texts: &mut OrderedMap<String, String>,
+    screen: &mut CliScreen,
 ) -> Result<(), FileAccessError> {
     let read_error = |path: &Path, error| file_error::wrap_read_error(&display_path(path), error);
     let folder = root.join(dir);
@@ -72,13 +74,21 @@ fn read_dir_recursive(
             continue;
         }
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            read_dir_recursive(root, &format!("{dir}{name}/"), texts)?;
+            read_dir_recursive(root, &format!("{dir}{name}/"), texts, screen)?;
         } else if path
             .extension()
             .is_some_and(|ext| EXTENSIONS.iter().any(|allowed| ext == *allowed))
         {
-            let text = crate::cli::read_text_file::read(&path)
-                .map_err(|error| read_error(&path, error))?;
+            let decoded =
+                read_text_file::read_decoded(&path).map_err(|error| read_error(&path, error))?;
+            let text = match decoded.warning(&display_path(&path), screen.lang) {
+                Some(warning) if !decoded.text.contains('\0') => {
+                    screen.error(&warning);
+                    decoded.text
+                }
+                Some(_) | None => read_text_file::require_text(decoded)
+                    .map_err(|error| read_error(&path, error))?,
+            };
             texts.insert(format!("{dir}{name}"), text);
         }
     }

@@ -92,7 +92,7 @@ pub(crate) fn grade_exercises(
     Ok(if passed == ids.len() { CliExit::Success } else { CliExit::Failed })
 }
 
-/// Returns `missing`, `invalid`, `failed` or `passed`, with the observed values.
+/// Returns `missing`, `invalid`, `not-graded`, `failed` or `passed`, with the observed values.
 fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
     let mut grade = grade_file(exercise, None, class, lang)?;
     if exercise.incident.is_some() {
@@ -124,6 +124,9 @@ fn grade_file(
     class: Option<&str>,
     lang: Lang,
 ) -> Result<Value, String> {
+    let disk = InputSources::new(lang);
+    let files = journal.clone().map_or_else(|| exercise.graded_files(&disk), |file| vec![file]);
+    let encoding_warnings = exercise.encoding_warnings(&files, &disk);
     let submission = read_submission(exercise, journal, lang);
     let revision = started_revision::read_revision(exercise)
         .refine_with_submission(exercise, submission.as_ref().ok());
@@ -131,6 +134,11 @@ fn grade_file(
         Ok(submission) => grade_readable_file(exercise, (&submission, revision), class, lang)?,
         Err(grade) => grade,
     };
+    // The lost letters may be the only mistake.
+    let is_ungraded = grade["result"] != "passed" && !encoding_warnings.is_empty();
+    if is_ungraded {
+        grade = json!({"result": "not-graded", "why": encoding_warnings.join("\n")});
+    }
     let revision = if grade["result"] == "missing" { RevisionStatus::Current } else { revision };
     grade["changed"] =
         json!((revision != RevisionStatus::Unknown).then_some(revision != RevisionStatus::Current));
@@ -140,8 +148,9 @@ fn grade_file(
     let shown = solution_remark(exercise).map(|remark| remark.text(lang));
     grade["solution_shown"] = json!(shown.is_some());
     let remarks = remarks.into_iter().flatten().chain(form.as_deref()).chain(shown);
+    let warnings = encoding_warnings.into_iter().filter(|_| !is_ungraded).map(Value::from);
     let on_repair = grade["remarks"].as_array().cloned().unwrap_or_default();
-    grade["remarks"] = remarks.map(Value::from).chain(on_repair).collect();
+    grade["remarks"] = remarks.map(Value::from).chain(on_repair).chain(warnings).collect();
     Ok(grade)
 }
 

@@ -214,10 +214,8 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
     };
     // Ignore the recorded time when comparing journals. Read-only commands advance it too, so no work is
     // lost if it is overwritten.
-    let is_unchanged = |text: &str| {
-        strip_trailing_clock_line(text.trim_start_matches('\u{feff}'))
-            == strip_trailing_clock_line(expected.trim_start_matches('\u{feff}'))
-    };
+    let is_unchanged =
+        |text: &str| strip_trailing_clock_line(text) == strip_trailing_clock_line(expected);
     if is_unchanged(&current) {
         return learner_workspace::write_file(file, text).map(|()| None);
     }
@@ -256,7 +254,7 @@ pub(crate) fn run_command(
         if stdin().is_terminal() {
             return Some(read_text_file::read_line()?.trim_end_matches(['\r', '\n']).to_owned());
         }
-        read_text_file::read_stdin().ok().map(|input| input.text).filter(|text| !text.is_empty())
+        read_text_file::read_piped_text().filter(|text| !text.is_empty())
     };
     let shutdown = shutdown_signals::catch_signals();
     let mut next_input = shutdown_signals::interruptible_reader(read_input, &shutdown);

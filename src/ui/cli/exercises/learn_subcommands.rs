@@ -295,8 +295,9 @@ pub(crate) fn grade_and_save(
     let loaded = load_submission(exercise, &name, &sources);
     let revision = started_revision::read_revision(exercise)
         .refine_with_submission(exercise, loaded.value.as_ref());
-    if let Some(notice) = exercise.legacy_format_notice(&disk) {
-        screen.write_wrapped("", &notice, CliTextStyle::Warning, 0);
+    let warnings = exercise.encoding_warnings(&exercise.graded_files(&disk), &disk);
+    for notice in exercise.legacy_format_notice(&disk).iter().chain(&warnings) {
+        screen.write_wrapped("", notice, CliTextStyle::Warning, 0);
     }
     let Some(submission) = &loaded.value else {
         started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);

@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
+use crate::cli::output::set_aside::replace_keeping_former;
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exercise_schema::Exercise;
 use crate::course::incident_journal;
@@ -300,8 +301,13 @@ pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAcces
 /// Errors: the file cannot be written.
 pub(crate) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
     let path = validate_workspace_path(name)?;
+    let old = crate::cli::read_text_file::read_decoded(&path).ok();
+    // The new text may derive from the old one, whose invalid bytes were replaced when it was read.
+    if old.as_ref().is_some_and(|old| old.has_invalid_bytes) {
+        return replace_keeping_former(&path, text.as_bytes()).map(drop);
+    }
     let is_same_answer = path.ends_with(incident_journal::FILE)
-        && crate::cli::read_text_file::read(&path).is_ok_and(|old| adds_only_reads(&old, text));
+        && old.is_some_and(|old| adds_only_reads(&old.text, text));
     if is_same_answer {
         return atomic_write::replace_keeping_time(&path, text.as_bytes());
     }

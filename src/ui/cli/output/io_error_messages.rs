@@ -30,8 +30,8 @@ pub(crate) fn describe_io_error(error: &Error, lang: Lang) -> String {
     if let Some(text) = crate::cli::output::newer_format_files::describe_error(error, lang) {
         return text;
     }
-    if let Some(limit) = crate::cli::read_text_file::size_limit_message(error, lang) {
-        return limit;
+    if let Some(refusal) = crate::cli::read_text_file::refusal_message(error, lang) {
+        return refusal;
     }
     let entry = MESSAGES.iter().find(|(kind, _)| *kind == error.kind());
     entry.map_or_else(|| error.to_string(), |(_, message)| message.text(lang).to_owned())

@@ -61,7 +61,8 @@ pub(crate) fn write_editable_file(
     Ok(())
 }
 
-fn replace_keeping_former(path: &Path, bytes: &[u8]) -> io::Result<Option<String>> {
+/// Like [`write_editable_file`], but returns the name of the former file instead of printing it.
+pub(crate) fn replace_keeping_former(path: &Path, bytes: &[u8]) -> io::Result<Option<String>> {
     let has_contents = fs::symlink_metadata(path).is_ok_and(|old| old.is_file() && old.len() > 0);
     if !has_contents || has_bytes(path, bytes) {
         return atomic_write::replace_file(path, bytes).map(|()| None);

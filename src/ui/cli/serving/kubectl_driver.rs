@@ -88,7 +88,7 @@ fn read_manifests(name: &str) -> KubectlFileResult {
     if name != "-" {
         return kubectl_files::read_manifest_files(name);
     }
-    let input = read_text_file::read_stdin()
+    let input = read_text_file::read_stdin_bytes()
         .map_err(|error| kubectl_files::read_error_message(name, &error))?;
-    Ok(vec![("STDIN".to_owned(), input.text.into_bytes())])
+    Ok(vec![("STDIN".to_owned(), input)])
 }

@@ -3,6 +3,7 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::cli::read_text_file::stdin_refusal;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::Span;
 use crate::prompt_shell::{HostFiles, Output, Status, Workstation, screen_text};
@@ -156,6 +157,8 @@ impl ShellDriver {
                     Some(line) => {
                         drop(self.workstation.enter_line(line.trim_end_matches(['\r', '\n'])))
                     }
+                    // The end of the input would run an open here-document without its rest.
+                    None if stdin_refusal(screen.lang).is_some() => return CliExit::Invalid,
                     None => self.workstation.end_input(),
                 },
             }

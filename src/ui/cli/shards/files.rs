@@ -105,8 +105,7 @@ impl ShardFileError {
 
 /// Rejects a job file with a different format version, so that it is neither misread nor overwritten.
 fn check_job_version(file: &Path, text: &str, lang: Lang) -> Result<(), String> {
-    let stored: Value =
-        serde_json::from_str(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+    let stored: Value = serde_json::from_str(text).unwrap_or_default();
     let Some(found) = stored["schema"].as_str().filter(|schema| *schema != JOB_SCHEMA) else {
         return Ok(());
     };

@@ -10,6 +10,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::dashboard::own_notes::OwnNotesText;
 use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::own_course::OwnCourseText;
 
 use crate::cli::chapter_argument::{chapter_ids, find_chapter, resolve_chapter};
 use crate::cli::exit_codes::CliExit;
@@ -98,6 +99,10 @@ fn read_file(
         return Err(CliExit::Invalid);
     }
 
+    if let Some(warning) = decoded.warning(name, lang) {
+        screen.print_info(&OwnCourseText::Warning.fill(lang, &[("text", &warning)]));
+        warnings.push(warning);
+    }
     let title = Path::new(name).file_name().unwrap_or_default().to_string_lossy();
     let mut file = NotesFile::new(&title, decoded.text);
     if file.truncate(NOTES_BYTES_MAX, NOTES_LINES_MAX) {

@@ -138,6 +138,7 @@ impl FolderReader<'_> {
                 self.skip(path, OwnNotesText::Binary.text(self.lang));
                 continue;
             }
+            self.warnings.extend(decoded.warning(&self.name_of(path), self.lang));
             let file = NotesFile::new(&self.name_of(path), decoded.text);
             line_count += file.text().lines().count();
             if line_count > NOTES_LINES_MAX {

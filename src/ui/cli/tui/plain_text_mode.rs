@@ -25,7 +25,7 @@ use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
-use crate::cli::read_text_file::read_line;
+use crate::cli::read_text_file::read_line_lossy;
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
 
 /// The real time that one tick represents, since there is no animation.
@@ -75,7 +75,7 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
 
 /// Reads a line, serving API requests while it waits.
 fn next_line(app: &mut App, host: &mut TerminalHost) -> Option<String> {
-    let read = || Some(read_line()?.trim_end_matches(['\r', '\n']).to_owned());
+    let read = || Some(read_line_lossy()?.trim_end_matches(['\r', '\n']).to_owned());
     if !app.is_served() {
         return read();
     }

@@ -1,6 +1,7 @@
 //! Native tests of the browser host, driven by page requests.
 
 mod compatibility;
+mod encodings;
 mod links;
 mod page;
 mod work;

@@ -1,23 +1,14 @@
 //! Parses a class list exported from a spreadsheet or Moodle, with or without a column of exam codes.
 //!
-//! Cells are separated by commas, semicolons, tabs or `|`, and the text is in UTF-8, UTF-16 or Windows-1254.
-
-use csv_core::{ReadFieldResult, ReaderBuilder};
+//! Cells are separated by commas, semicolons, tabs or `|`.
 
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::ui_texts::escaping::unescape_printable_json;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
-use super::class_list_checks::{
-    find_missed_column, find_unreadable, has_second_block, is_recipient_line,
-};
-use super::class_list_warnings::{find_exponent, find_reformatted_ids, plain_id};
-use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::wrap_read_error;
-use crate::cli::read_text_file;
-use crate::cli::serving::boot_served_cluster::report_failure;
+use super::class_list_checks::{find_missed_column, has_second_block, is_recipient_line};
+use super::class_list_warnings::plain_id;
 
 /// The headings of [`ListedStudent::cells`]. Moodle can match users by each of the last three.
 pub(crate) const STUDENT_COLUMNS: [&str; 4] = ["student", "idnumber", "email", "username"];
@@ -195,31 +186,13 @@ pub(crate) fn folded_words(text: &str) -> Vec<String> {
     words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
-/// Reads the students from a class list file.
-///
-/// Errors: the exit code, after reporting why the list cannot be used.
-pub(crate) fn read_class_list(
-    file: &str,
-    screen: &mut CliScreen,
-) -> Result<Vec<ListedStudent>, CliExit> {
-    let decoded = read_text_file::read_decoded(file)
-        .map_err(|error| wrap_read_error(file, error).report(screen))?;
-    let students = match find_unreadable(&decoded.text, decoded.guessed_encoding.is_some()) {
-        Some((line, cause)) => Err((line, cause.text(screen.lang).to_owned())),
-        None => parse_class_list(&decoded.text, screen.lang),
-    };
-    let students = students.map_err(|(line, error)| {
-        report_failure(screen, &format!("{file}:{line}: {error}"), CliExit::Invalid)
-    })?;
-    let warnings = [find_reformatted_ids, find_exponent].map(|find| find(&students, screen.lang));
-    for (line, warning) in warnings.into_iter().flatten() {
-        screen.error(&format!("{file}:{line}: {warning}"));
-    }
-    Ok(students)
+/// Whether a table has the headings of a class list.
+pub(super) fn has_headings(text: &str) -> bool {
+    find_header(&split_table(text)).is_some()
 }
 
-fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
-    let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
+/// Splits a table at the delimiter that gives the most headings, or else the most rows with several cells.
+fn split_table(text: &str) -> Vec<Row> {
     // A code list escapes the bidirectional control characters of the class list, so unescape them.
     let text = &unquote_whole_rows(&unescape_printable_json(text));
     let tables = DELIMITERS.map(|delimiter| split_rows(text, delimiter)).into_iter();
@@ -227,7 +200,22 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         let headings = find_header(rows).map(|(_, columns)| columns.iter().flatten().count());
         (headings, rows.iter().filter(|(_, cells)| cells.len() > 1).count())
     });
-    let rows = rows.unwrap_or_default();
+    rows.unwrap_or_default()
+}
+
+/// `row_number` converts a line of `text` to the number that is reported.
+///
+/// Errors: that number and the message.
+pub(super) fn parse_class_list(
+    text: &str,
+    row_number: &dyn Fn(usize) -> usize,
+    lang: Lang,
+) -> Result<Vec<ListedStudent>, (usize, String)> {
+    let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
+    let mut rows = split_table(text);
+    for (line, _) in &mut rows {
+        *line = row_number(*line);
+    }
     let header = find_header(&rows);
     if let Some((index, _)) =
         header.filter(|(index, columns)| has_second_block(&rows[*index].1, &columns[..4]))
@@ -328,28 +316,23 @@ fn without_numbering(name: &str) -> String {
 }
 
 pub(crate) fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
-    let mut reader = ReaderBuilder::new().delimiter(delimiter).build();
+    // Lists that were joined keep their byte order marks.
     let text = text.replace("\r\n", "\n").replace(['\u{feff}', '\u{200b}', '\u{1a}'], "");
-    let (mut input, mut buffer, mut length) = (text.as_bytes(), vec![0; text.len() + 1], 0);
-    let (mut rows, mut cells, mut line, mut start) = (Vec::new(), Vec::new(), 1, None);
-    loop {
-        let blank_lines = input.iter().take_while(|byte| **byte == b'\n').count();
-        start.get_or_insert(line + blank_lines);
-        let (result, read, written) = reader.read_field(input, &mut buffer[length..]);
-        line += input[..read].iter().filter(|byte| **byte == b'\n').count();
-        (input, length) = (&input[read..], length + written);
-        match result {
-            ReadFieldResult::InputEmpty => {}
-            ReadFieldResult::OutputFull | ReadFieldResult::End => return rows,
-            ReadFieldResult::Field { record_end } => {
-                let cell = String::from_utf8_lossy(&buffer[..std::mem::take(&mut length)]);
-                cells.push(cell.trim().to_owned());
-                if record_end {
-                    rows.push((start.take().unwrap_or(line), std::mem::take(&mut cells)));
-                }
-            }
-        }
+    let mut builder = csv::ReaderBuilder::new();
+    builder.delimiter(delimiter).has_headers(false).flexible(true);
+
+    let mut rows = Vec::new();
+    // Records of any length are allowed, and text in memory gives no other error.
+    for record in builder.from_reader(text.as_bytes()).records().flatten() {
+        let Some(position) = record.position() else { continue };
+        // The position is before the blank lines that the reader has skipped.
+        let start = usize::try_from(position.byte()).unwrap_or_default();
+        let blank_lines =
+            text.as_bytes()[start..].iter().take_while(|byte| **byte == b'\n').count();
+        let line = usize::try_from(position.line()).unwrap_or_default() + blank_lines;
+        rows.push((line, record.iter().map(|cell| cell.trim().to_owned()).collect()));
     }
+    rows
 }
 
 fn find_columns(cells: &[String]) -> Columns {

@@ -9,22 +9,18 @@ const MARKUP: [&str; 10] =
     ["<!", "<?xml", "<body", "<div", "<head", "<html", "<meta", "<table", "{", "["];
 /// The garbled forms of Turkish letters when UTF-8 is decoded as Windows-1254.
 const MISREAD_UTF8: [&str; 9] = ["Ã§", "Ã‡", "Ã¶", "Ã–", "Ã¼", "Ãœ", "Ä±", "Ä°", "ÅŸ"];
-/// The garbled forms of Turkish letters when code page 857 is decoded as Windows-1254.
-const MISREAD_DOS: &str = "€‡§¦˜™šŸ”\u{fffd}";
 /// The minimum number of digits in a number that is treated as a student ID.
 const MIN_ID_DIGITS: usize = 5;
 
-/// Returns the line number and the error if the text is not a table or has a wrong encoding.
-pub(super) fn find_unreadable(text: &str, is_encoding_guessed: bool) -> Option<(usize, ExamText)> {
+/// Returns the line number and the error if the text is not a table, or another program has garbled its letters.
+pub(super) fn find_unreadable(text: &str) -> Option<(usize, ExamText)> {
     let start = text.trim_start().chars().take(8).collect::<String>().to_ascii_lowercase();
-    if text.contains('\0') || MARKUP.iter().any(|markup| start.starts_with(markup)) {
+    if MARKUP.iter().any(|markup| start.starts_with(markup)) {
         return Some((1, ExamText::NotText));
     }
     let is_garbled = |ch: char| {
         // Treat box drawing characters as an encoding error. PowerShell's `>` turns UTF-8 text into them.
-        ('\u{2500}'..='\u{259f}').contains(&ch)
-            || ('\u{80}'..='\u{9f}').contains(&ch)
-            || is_encoding_guessed && MISREAD_DOS.contains(ch)
+        ('\u{2500}'..='\u{259f}').contains(&ch) || ('\u{80}'..='\u{9f}').contains(&ch)
     };
     let index = text.lines().position(|line| {
         line.contains(is_garbled) || MISREAD_UTF8.iter().any(|pair| line.contains(pair))

@@ -296,9 +296,14 @@ pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, Unusab
     if path.metadata().is_ok_and(|metadata| metadata.len() > MAX_FILE_BYTES) {
         return Err(("not-graded", ExamText::TooLarge.text(lang).to_owned()));
     }
-    let text = read_text_file::read(path)
-        .map_err(|error| ("not-graded", describe_io_error(&error, lang)))?;
-    ExamFile::parse(&text).map_err(|error| {
+    let unread = |error| ("not-graded", describe_io_error(&error, lang));
+    let decoded = read_text_file::read_decoded(path).map_err(unread)?;
+    let parsed = ExamFile::parse(&decoded.text);
+    // An editor that saves the file in another encoding breaks its checksum, though the answers may be right.
+    if parsed.is_err() && decoded.text.replace('\0', "").contains("prova.exam") {
+        read_text_file::require_text(decoded).map_err(unread)?;
+    }
+    parsed.map_err(|error| {
         (if error == ExamError::NewerRelease { "not-graded" } else { "invalid" }, error.text(lang))
     })
 }

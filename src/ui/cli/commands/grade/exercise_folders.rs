@@ -134,7 +134,7 @@ pub(super) fn is_work(text: &str, exercise: &Exercise) -> bool {
 /// The lines of a text, without blank lines and `//` comments. Slashes in a string or a URL begin no comment.
 fn code_lines(text: &str) -> Vec<&str> {
     let mut lines = Vec::new();
-    for line in text.trim_start_matches('\u{feff}').lines() {
+    for line in text.lines() {
         let (mut code, mut is_in_string) = (line, false);
         for (index, ch) in line.char_indices() {
             let (before, rest) = line.split_at(index);

@@ -208,8 +208,7 @@ pub(super) fn step_source(prepared: &PreparedPlan, number: usize) -> String {
     let (name, span) = (step.action.value.word(), step.action.span);
     let texts = prepared.sources.loaded_texts();
     let files = prepared.names.iter().filter_map(|name| texts.get(name));
-    let mut snippets =
-        files.filter_map(|text| text.trim_start_matches('\u{feff}').get(span.start..span.end));
+    let mut snippets = files.filter_map(|text| text.get(span.start..span.end));
     let snippet = snippets.find(|source| source.starts_with(name) && !source.contains('\n'));
     let source = snippet.map_or_else(|| format!("{name}(…)"), str::to_owned);
     format!("(at: \"{}\", do: {source})", step.at.since(SimTime::ZERO))
