@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use crate::cli::read_text_file;
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::ui_texts::Key as _;
@@ -13,6 +12,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error;
 use crate::cli::output::file_error::FileAccessError;
+use crate::cli::read_text_file;
 use crate::cli::windows_support::display_path;
 
 /// The extensions of course files. Other files, such as images, are ignored.

@@ -5,7 +5,6 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
-use crate::cli::output::set_aside::replace_keeping_former;
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exercise_schema::Exercise;
 use crate::course::incident_journal;
@@ -29,7 +28,7 @@ use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, wrap_read_error, write_error_mapper};
 use crate::cli::output::newer_format_files::check_progress_version;
-use crate::cli::output::set_aside::{rename_unique, set_aside};
+use crate::cli::output::set_aside::{rename_unique, replace_keeping_former, set_aside};
 use crate::cli::run_setup::show_errors;
 use crate::cli::windows_support::display_path;
 use crate::cli::workspace_root::{self, STATE_DIR, WorkspaceLocation, locate};

@@ -3,7 +3,6 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::cli::read_text_file::stdin_refusal;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::Span;
 use crate::prompt_shell::{HostFiles, Output, Status, Workstation, screen_text};
@@ -18,6 +17,7 @@ use super::save_as_scenario::ServedSession;
 use crate::cli::editor_command::configured_editor;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
+use crate::cli::read_text_file::stdin_refusal;
 use crate::cli::{kubectl_files, shell_files};
 
 #[derive(Debug)]
