@@ -7,6 +7,8 @@ use crate::scenario::render_diagnostics;
 use crate::scenario::source::SourceFiles;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::diagnostics::DiagnosticHeading;
+use crate::ui_texts::diagnostics::input::INVALID_BYTES;
+use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::narration::NarrationSummary;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -51,6 +53,13 @@ pub(crate) fn format_lines(
     let line = |VisibleDiagnostic { diagnostic, hidden }: VisibleDiagnostic<'_>| {
         let text = render_diagnostics::render_diagnostic(diagnostic, files, lang);
         let mut line = truncate_lines(text.lines().next().unwrap_or_default());
+        // Other warnings name an object or a field. This one has only its position.
+        if *diagnostic.code == INVALID_BYTES
+            && let Some(file) = files.get(diagnostic.place.file)
+        {
+            let at = file.position(diagnostic.place.span.start);
+            line += &escape_unprintable(&format!(" ({}:{}:{})", file.name, at.line, at.column));
+        }
         let Some(hidden) = hidden else { return line };
         let count = ("count", hidden.to_string());
         if diagnostic.severity == Severity::Note {
