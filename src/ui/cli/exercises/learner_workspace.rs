@@ -28,7 +28,7 @@ use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, wrap_read_error, write_error_mapper};
 use crate::cli::output::newer_format_files::check_progress_version;
-use crate::cli::output::set_aside::{rename_unique, set_aside};
+use crate::cli::output::set_aside::{rename_unique, replace_keeping_former, set_aside};
 use crate::cli::run_setup::show_errors;
 use crate::cli::windows_support::display_path;
 use crate::cli::workspace_root::{self, STATE_DIR, WorkspaceLocation, locate};
@@ -300,8 +300,13 @@ pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAcces
 /// Errors: the file cannot be written.
 pub(crate) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
     let path = validate_workspace_path(name)?;
+    let old = crate::cli::read_text_file::read_decoded(&path).ok();
+    // The new text may derive from the old one, whose invalid bytes were replaced when it was read.
+    if old.as_ref().is_some_and(|old| old.has_invalid_bytes) {
+        return replace_keeping_former(&path, text.as_bytes()).map(drop);
+    }
     let is_same_answer = path.ends_with(incident_journal::FILE)
-        && crate::cli::read_text_file::read(&path).is_ok_and(|old| adds_only_reads(&old, text));
+        && old.is_some_and(|old| adds_only_reads(&old.text, text));
     if is_same_answer {
         return atomic_write::replace_keeping_time(&path, text.as_bytes());
     }

@@ -17,6 +17,7 @@ use super::save_as_scenario::ServedSession;
 use crate::cli::editor_command::configured_editor;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
+use crate::cli::read_text_file::stdin_refusal;
 use crate::cli::{kubectl_files, shell_files};
 
 #[derive(Debug)]
@@ -156,6 +157,8 @@ impl ShellDriver {
                     Some(line) => {
                         drop(self.workstation.enter_line(line.trim_end_matches(['\r', '\n'])))
                     }
+                    // The end of the input would run an open here-document without its rest.
+                    None if stdin_refusal(screen.lang).is_some() => return CliExit::Invalid,
                     None => self.workstation.end_input(),
                 },
             }
