@@ -6,10 +6,12 @@
 use std::sync::Arc;
 
 use crate::api::Object;
-use crate::kernel::{ChunkedList, SimTime, StableSort as _};
+use crate::kernel::{ChunkedList, SimTime, Span};
 use crate::observe::RecordedCommand;
+use crate::request_loops::{LOOP_WINDOW, MIN_LOOP_REQUESTS, compact_steps};
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::steps::Action;
+use crate::write_admission::SessionSize;
 
 /// An action that the user performs at the current position in the timeline.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,8 +50,17 @@ impl<'a> CommandStarts<'a> {
     }
 }
 
-/// An action and the moment at which it takes effect.
-type TimedAction = (SimTime, Arc<UserAction>);
+/// How much virtual time of a request loop may stay unsaved. Each save adds an entry to a journal.
+const LOOP_SAVE_INTERVAL: Span = Span::mins(1);
+
+#[derive(Clone, Debug)]
+struct TimedAction {
+    /// The moment at which the action takes effect.
+    at: SimTime,
+    action: Arc<UserAction>,
+    /// The position in a series of equal actions, from 1.
+    occurrence: usize,
+}
 
 /// All user actions of a run, in the order they were added.
 ///
@@ -58,6 +69,10 @@ type TimedAction = (SimTime, Arc<UserAction>);
 #[derive(Clone, Debug, Default)]
 pub struct UserActions {
     list: ChunkedList<TimedAction, 64>,
+    latest_time: SimTime,
+    size: SessionSize,
+    /// The number of actions, without the repetitions of a request loop at their end.
+    count_before_loop: usize,
 }
 
 impl UserActions {
@@ -73,59 +88,89 @@ impl UserActions {
 
     /// Iterates over the actions and their times, in insertion order.
     pub fn iter(&self) -> impl Iterator<Item = (SimTime, &UserAction)> {
-        self.iter_from(0).map(|(_, at, action)| (at, action))
+        self.iter_from(0)
     }
 
-    /// The actions from index `number` on, with their indices and times.
-    pub(super) fn iter_from(
-        &self,
-        number: usize,
-    ) -> impl Iterator<Item = (usize, SimTime, &UserAction)> {
-        let numbered = (number..).zip(self.list.from(number));
-        numbered.map(|(number, (at, action))| (number, *at, action.as_ref()))
+    /// The actions from index `number` on, with their times.
+    pub fn iter_from(&self, number: usize) -> impl Iterator<Item = (SimTime, &UserAction)> {
+        self.list.from(number).map(|entry| (entry.at, entry.action.as_ref()))
+    }
+
+    /// The action that was added last.
+    pub fn last(&self) -> Option<&UserAction> {
+        self.list.get(self.len().checked_sub(1)?).map(|entry| entry.action.as_ref())
+    }
+
+    /// Whether a file that holds the first `saved` actions must be written now. Only the repetitions of a request
+    /// loop can wait, and only for a virtual minute.
+    pub fn is_save_due(&self, saved: usize, now: SimTime) -> bool {
+        let Some(first) = self.list.get(saved) else { return false };
+        saved < self.count_before_loop || now >= first.at + LOOP_SAVE_INTERVAL
+    }
+
+    pub(super) fn latest_time(&self) -> SimTime {
+        self.latest_time
+    }
+
+    pub(super) fn size(&self) -> SessionSize {
+        self.size
     }
 
     pub(super) fn get(&self, number: usize) -> Option<Arc<UserAction>> {
-        self.list.get(number).map(|(_, action)| action.clone())
+        self.list.get(number).map(|entry| entry.action.clone())
     }
 
     pub(super) fn push(&mut self, at: SimTime, action: UserAction) {
-        self.list.push((at, Arc::new(action)));
+        self.push_shared(at, Arc::new(action));
+    }
+
+    fn push_shared(&mut self, at: SimTime, action: Arc<UserAction>) {
+        let mut recent = self.list.from(self.len().saturating_sub(LOOP_WINDOW)).rev();
+        let previous = recent.find(|entry| {
+            matches!(action.action, Action::Request(_)) && entry.action.words == action.words
+        });
+        drop(recent);
+        // The requests of a loop share their memory.
+        let (action, occurrence) = match previous {
+            Some(previous) => (previous.action.clone(), previous.occurrence + 1),
+            None => (action, 1),
+        };
+
+        let is_looped = occurrence > MIN_LOOP_REQUESTS
+            && matches!(&action.action, Action::Request(request) if request.is_for_application());
+        if !is_looped {
+            self.count_before_loop = self.len() + 1;
+        }
+        self.size.add(&action.action, occurrence);
+        self.latest_time = self.latest_time.max(at);
+        self.list.push(TimedAction { at, action, occurrence });
     }
 
     /// The actions that take effect at `at` or before.
     pub(super) fn actions_until(&self, at: SimTime) -> UserActions {
-        let mut earlier = UserActions::default();
-        let all = self.list.iter().filter(|(time, _)| *time <= at);
-        all.for_each(|entry| earlier.list.push(entry.clone()));
-        earlier
+        self.filtered(|index| self.list.get(index).is_some_and(|entry| entry.at <= at))
     }
 
     /// A copy with the actions whose index satisfies `is_kept`.
     pub(super) fn filtered(&self, is_kept: impl Fn(usize) -> bool) -> UserActions {
         let mut rest = UserActions::default();
         let all = self.list.iter().enumerate().filter(|(index, _)| is_kept(*index));
-        all.for_each(|(_, entry)| rest.list.push(entry.clone()));
+        all.for_each(|(_, entry)| rest.push_shared(entry.at, entry.action.clone()));
         rest
     }
 
     /// Appends the actions to a scenario's steps, in time order. Returns `None` if the text is not a
     /// scenario.
     pub fn written_into(&self, scenario: &str) -> Option<String> {
-        let mut all: Vec<(SimTime, &UserAction)> = self.iter().collect();
-        all.stable_sort_by_key(|(at, _)| *at);
-        append_list_entries(scenario, "steps", all.into_iter().map(format_step))
+        append_list_entries(scenario, "steps", self.steps_from(0))
     }
 
-    /// The actions from index `number` on, as entries of a scenario's `steps`.
-    #[doc(hidden)]
+    /// The actions from index `number` on, as entries of a scenario's `steps`. A loop of requests is one entry.
     pub fn steps_from(&self, number: usize) -> impl Iterator<Item = String> {
-        self.iter_from(number).map(|(_, at, action)| format_step((at, action)))
+        let steps = self.iter_from(number).map(|(at, action)| (at, action.words.as_str()));
+        let format = |(at, words)| format!("(at: \"{}\", do: {words})", format_seconds(at));
+        compact_steps(steps).into_iter().map(format)
     }
-}
-
-fn format_step((at, action): (SimTime, &UserAction)) -> String {
-    format!("(at: \"{}\", do: {})", format_seconds(at), action.words)
 }
 
 /// Formats a time with nanosecond precision and no trailing zeros: `62.5s`.

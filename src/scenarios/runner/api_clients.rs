@@ -11,6 +11,7 @@ use crate::scenario::steps::request::SendRequest;
 
 use super::action_journal::UserAction;
 use super::timeline::Timeline;
+use super::write_admission::BlockedWrite;
 
 /// The maximum time that the clock skips ahead during playback to complete a write immediately. Slower writes
 /// complete as playback continues.
@@ -29,6 +30,19 @@ pub enum ClientOutput {
     End,
     /// No API server accepts the connection.
     Refused,
+}
+
+/// The response to a write that is not performed, or `None` if the write waits.
+fn refusal(blocked: BlockedWrite) -> Option<Response> {
+    let message = match blocked {
+        BlockedWrite::AwaitsExtension => return None,
+        BlockedWrite::RunEnded => "the run has ended",
+        BlockedWrite::SessionLong => {
+            "the session is too long to save more requests to applications; stop the loop that sends them"
+        }
+        BlockedWrite::SessionFull => "the session is too long to save more writes; start a new one",
+    };
+    Some(Response::failure(503, "ServiceUnavailable", message))
 }
 
 /// The open requests of all clients.
@@ -124,13 +138,15 @@ impl OpenClientRequests {
                         self.streams.insert(id, stream);
                     }
                 }
-                RequestOutcome::Write(_) if timeline.run().is_over() => {
-                    let message = "the run has ended; go back in time, or give it a later end";
-                    let ended = Response::failure(503, "ServiceUnavailable", message);
-                    outputs.push((id, ClientOutput::Response(ended)));
-                }
                 RequestOutcome::Write(write) => {
                     let mut step = SendRequest::of(&write);
+                    if let Err(blocked) = timeline.admit_write(step.is_for_application()) {
+                        match refusal(blocked) {
+                            Some(response) => outputs.push((id, ClientOutput::Response(response))),
+                            None => self.queued.push((id, request)),
+                        }
+                        continue;
+                    }
                     // Only in a kubectl command is the content for a Secret known, and hidden.
                     let is_secret = step.path.value.contains("/secrets");
                     step.command = self
@@ -190,7 +206,7 @@ impl OpenClientRequests {
             let answer = run
                 .response_for(*action)
                 .map(|answer| answer.response_to(request, self.time_offset));
-            let is_answered = answer.is_some() || run.is_over();
+            let is_answered = answer.is_some() || run.is_over() && !timeline.is_extensible;
             if is_answered {
                 outputs.push((
                     *id,

@@ -45,6 +45,9 @@ impl Timeline {
     #[doc(hidden)]
     pub fn drop_later_actions(&mut self) -> Option<Timeline> {
         let cursor = self.cursor();
+        if self.actions().latest_time() <= cursor.at {
+            return None;
+        }
         let first_later = self.actions().iter().position(|(at, _)| at > cursor.at)?;
         let (previous, earlier) = (self.clone(), self.actions().actions_until(cursor.at));
         let is_before =

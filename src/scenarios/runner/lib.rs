@@ -66,6 +66,7 @@ mod parallel_map;
 mod predicate_across_seeds;
 mod predicate_evaluation;
 mod replays;
+mod request_loops;
 mod run;
 #[cfg(test)]
 mod saturation_livelock_tests;
@@ -77,6 +78,7 @@ mod timeline;
 mod unfinished_drains;
 mod variation;
 mod verdict;
+mod write_admission;
 #[doc(hidden)]
 pub mod written_data;
 
@@ -144,6 +146,7 @@ pub use predicate_evaluation::{
 };
 #[doc(hidden)]
 pub use replays::{Interruption, MAX_REPLAYED_EVENTS, Replays};
+pub use request_loops::{compact_steps, expand_steps};
 #[doc(hidden)]
 pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
@@ -169,6 +172,7 @@ pub use verdict::expectation_subject::{narrow_to_deciding_part, object_of, servi
 pub use verdict::{
     Assumption, Untested, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
 };
+pub use write_admission::{BlockedWrite, END_MARGIN};
 
 #[doc(hidden)]
 pub use crate::aliases::runner::*;

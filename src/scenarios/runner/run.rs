@@ -45,6 +45,7 @@ use super::etcd_properties;
 use super::guarantees::GuaranteeMonitor;
 use super::judge::{ExpectationEvaluator, ExpectationOutcome, Outcome};
 use super::verdict::{Verdict, VerdictStatus, counterfactuals::VerdictReplays};
+use super::write_admission::SessionSize;
 pub(crate) use expectation_inputs::StepImpact;
 use in_flight_steps::InFlightSteps;
 use kubectl_in_pods::KubectlProcesses;
@@ -77,6 +78,7 @@ impl Default for RunOptions {
 #[derive(Clone, Debug)]
 pub struct Run {
     plan: Arc<Plan>,
+    pub(crate) planned_size: SessionSize,
     actions: UserActions,
     sim: Sim<Cluster>,
     agenda: OrderedMap<(SimTime, AgendaPriority, u32), AgendaEntry>,
@@ -179,6 +181,7 @@ impl Run {
         }
         let mut run = Run {
             guarantees: GuaranteeMonitor::from_plan(&plan),
+            planned_size: SessionSize::of_plan(&plan),
             plan,
             actions: UserActions::default(),
             sim,
@@ -363,7 +366,7 @@ impl Run {
         if actions.len() == scheduled {
             return;
         }
-        for (number, at, _) in actions.iter_from(scheduled) {
+        for (number, (at, _)) in (scheduled..).zip(actions.iter_from(scheduled)) {
             assert!(at > self.sim.now(), "checkpoints beyond a user action are forgotten");
             self.schedule(at, AgendaEntry::Action(number));
         }

@@ -20,6 +20,7 @@ use super::checkpoints::Checkpoints;
 use super::incremental_seek::{SearchStatus, SeekTarget};
 use super::parallel_map::drop_in_background;
 use super::run::{Run, RunOptions};
+use super::write_admission::BlockedWrite;
 
 /// A position in a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,6 +78,9 @@ pub struct Timeline {
     user_bookmarks: Vec<(String, SimTime)>,
     /// Whether the writes of API clients wait for the clock instead of advancing it.
     pub(super) is_clock_held: bool,
+    /// Whether the front end extends the run for a write near its end.
+    pub(super) is_extensible: bool,
+    pub(super) blocked_write: Option<BlockedWrite>,
 }
 
 impl Timeline {
@@ -96,6 +100,8 @@ impl Timeline {
             frontier: None,
             user_bookmarks: Vec::new(),
             is_clock_held: false,
+            is_extensible: false,
+            blocked_write: None,
         }
     }
 

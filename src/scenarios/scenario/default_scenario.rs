@@ -97,6 +97,7 @@ pub(crate) fn default_scenario(
         steps,
         expect,
         bookmarks: Vec::new(),
+        kubeconfig: None,
     }
 }
 

@@ -25,6 +25,7 @@ use crate::schema::{
 };
 use crate::settings;
 use crate::steps::Action;
+use crate::steps::request_repetitions::RepetitionBudget;
 use crate::syntax_tree::spanned::Spanned;
 
 pub use external_entry_point::ExternalEntryPoint;
@@ -65,12 +66,14 @@ pub struct Plan {
     pub doubts: Vec<Caveat>,
     /// The clients that call Services.
     pub traffic: Vec<Traffic>,
-    /// The steps, sorted by time and then by source order.
+    /// The steps, sorted by time and then by source order. Each repetition of a request is a step of its own.
     pub steps: Vec<PlannedStep>,
     /// The expectations, in source order.
     pub expect: Vec<Spanned<Expectation>>,
     /// Named points in time.
     pub bookmarks: Vec<Bookmark>,
+    /// The kubeconfig with which `prova shell` starts, if a saved session has changed it.
+    pub kubeconfig: Option<String>,
 }
 
 /// The cluster's machines and configuration.
@@ -254,10 +257,28 @@ impl Plan {
             CustomKinds::from_manifests(manifests.iter().chain(later.values().flatten()));
         let objects_of = |manifest: &Manifest| definitions.resolved_objects(manifest);
         let mut steps: Vec<PlannedStep> = Vec::new();
+        let mut budget = RepetitionBudget::default();
         for (number, step) in scenario.steps.into_iter().enumerate() {
             let objects = later.get(&number).into_iter().flatten().flat_map(objects_of).collect();
             let at = to_sim_time(step.at.value.0);
-            steps.push(PlannedStep { at, action: step.action, objects, note: step.note });
+            if let Action::Request(request) = &step.action.value
+                && request.again.is_some()
+                && let Ok((single, repetitions)) = budget.split(request)
+            {
+                let action = Spanned { value: Action::Request(single), span: step.action.span };
+                let mut note = step.note;
+                for at in repetitions.times(at) {
+                    let note = std::mem::take(&mut note);
+                    steps.push(PlannedStep {
+                        at,
+                        action: action.clone(),
+                        objects: Vec::new(),
+                        note,
+                    });
+                }
+            } else {
+                steps.push(PlannedStep { at, action: step.action, objects, note: step.note });
+            }
         }
         steps.stable_sort_by_key(|step| step.at);
         let mut cluster = ClusterPlan::new(scenario.cluster);
@@ -291,6 +312,7 @@ impl Plan {
             steps,
             expect: scenario.expect,
             bookmarks: scenario.bookmarks,
+            kubeconfig: scenario.kubeconfig,
         }
     }
 

@@ -78,6 +78,9 @@ pub struct Scenario {
     /// Named points in time.
     #[serde(default)]
     pub bookmarks: Vec<Bookmark>,
+    /// The kubeconfig of a saved `prova shell`, with its current namespace. It does not affect the run.
+    #[serde(default)]
+    pub kubeconfig: Option<String>,
 }
 
 /// The cluster.

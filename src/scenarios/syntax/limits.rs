@@ -33,8 +33,10 @@ limits! {
     ALIAS_BYTES: usize = 256 * MIB;
     /// The maximum nesting depth in YAML, JSON and RON.
     DEPTH: usize = 100;
-    /// The maximum number of tokens in a RON file.
-    RON_TOKENS: usize = 2_000_000;
+    /// The maximum number of tokens in a RON file. The longest session that Prova saves has fewer.
+    RON_TOKENS: usize = 8_000_000;
+    /// The maximum number of repetitions in the `again` fields of a scenario or a journal.
+    REPEATED_REQUESTS: u64 = 1_000_000;
     /// The maximum nesting depth of a container's shell script. Code that is nested more deeply is not
     /// interpreted.
     SHELL_DEPTH: u32 = crate::images::commands::NESTING_MAX;
@@ -56,7 +58,7 @@ limits! {
     #[doc(hidden)] NGINX_DEPTH: usize = crate::images::models::nginx::MAX_DEPTH;
     /// The maximum number of manifest copies that a `many` entry can generate.
     COPIES: u64 = 100_000;
-    /// The maximum total size in bytes of the manifests that a `many` entry generates.
+    /// The maximum total size in bytes of the manifests that a `many` entry generates, and of repeated requests.
     COPIES_BYTES: usize = 512 * MIB;
     /// The maximum number of nodes in a scenario's cluster.
     NODES: usize = 20_000;

@@ -300,6 +300,7 @@ fn translate(message: &str) -> Option<String> {
         let args = capture(known.pair().en, message)?.into_iter().map(|(name, value)| match name {
             "why" => (name, translate_part(value)),
             "list" => (name, value.split(", ").map(translate_part).collect::<Vec<_>>().join(", ")),
+            "resource" if value == "memory" => (name, "bellek".to_owned()),
             _ => (name, value.to_owned()),
         });
         Some(known.fill(Lang::Tr, &args.collect::<Vec<_>>()))

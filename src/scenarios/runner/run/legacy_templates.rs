@@ -13,6 +13,7 @@ use std::sync::Arc;
 use crate::api::omitted_values::OMITTED_VALUE;
 use crate::api::{Kind, Object};
 use crate::kernel::{OrderedSet, SimTime, Span};
+use crate::request_loops::is_repeated;
 use crate::scenario::dump::omit_in_workloads;
 use crate::scenario::generated_names::{LEGACY_TEMPLATES, find_generated_names};
 use crate::scenario::plan::Plan;
@@ -60,8 +61,10 @@ pub(super) fn resolve(plan: Arc<Plan>, seed: Option<u64>) -> Arc<Plan> {
     };
     let mut best = if is_legacy == Some(true) { with_legacy_templates(&plan) } else { plan };
     let has_variants = is_legacy.is_none() || best.cluster.snapshot.is_some();
+    let mut steps =
+        best.steps.iter().enumerate().filter(|(index, _)| !is_repeated(&best.steps, *index));
     if !has_variants
-        || !best.steps.iter().any(|step| may_change_template(&step.action.value, &step.objects))
+        || !steps.any(|(_, step)| may_change_template(&step.action.value, &step.objects))
     {
         return best;
     }
@@ -144,8 +147,11 @@ fn may_change_template(action: &Action, objects: &[Object]) -> bool {
 /// Runs the plan without observers and counts the generated names that do not exist. A name in a step must
 /// exist when the step begins, and any other name at some time during the run.
 fn count_missing_names(plan: Arc<Plan>, seed: Option<u64>) -> usize {
-    let steps = plan.steps.iter().filter(|step| step.objects.is_empty());
-    let steps = steps.map(|step| (step.at, find_generated_names(&step.action)));
+    // The first request of a loop has all of its names.
+    let steps = plan.steps.iter().enumerate();
+    let steps =
+        steps.filter(|(index, step)| step.objects.is_empty() && !is_repeated(&plan.steps, *index));
+    let steps = steps.map(|(_, step)| (step.at, find_generated_names(&step.action)));
     let steps: Vec<_> = steps.filter(|(_, names)| !names.is_empty()).collect();
     let mut expected = find_generated_names(&(&plan.expect, &plan.bookmarks));
     if steps.is_empty() && expected.is_empty() {

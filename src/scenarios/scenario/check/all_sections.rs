@@ -7,7 +7,7 @@ use crate::cluster::KubernetesVersion;
 use crate::diagnostic::Diagnostic;
 use crate::did_you_mean::find_similar_words;
 use crate::expect::ExpectationSpec;
-use crate::kernel::{OrderedMap, SimTime};
+use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
 use crate::manifest::Manifest;
 use crate::manifest::rules::{is_dns_subdomain, is_label_key, is_label_value};
 use crate::plan::APPLY_AT;
@@ -18,6 +18,7 @@ use crate::simulation_texts::diagnostics::{
 };
 use crate::source::Span;
 use crate::steps::Action;
+use crate::steps::request_repetitions::RepetitionBudget;
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
 use crate::wire::ingress_routing_table::Url;
@@ -33,14 +34,19 @@ pub(crate) fn check_scenario(
     check_unique_names(scenario.traffic.iter().map(|traffic| &traffic.name), "traffic", check);
     check_unique_names(scenario.bookmarks.iter().map(|mark| &mark.name), "bookmarks", check);
     scenario.traffic.iter().for_each(|client| check_traffic(client, check));
+    let mut budget = RepetitionBudget::default();
     for step in &scenario.steps {
         check.current_span = step.action.span;
         let until = &scenario.until;
-        if step.at.value > until.value {
+        let repeated = check_repetitions(&step.action.value, &mut budget, check);
+        let last = Duration(TimeSpan::nanos(
+            step.at.value.0.as_nanos().saturating_add(repeated.as_nanos()),
+        ));
+        if last > until.value {
             let location = check.location(until.span);
             let late = check
                 .after_end_diagnostic(&contradictions::STEP_AFTER_END, step.at.span)
-                .arg("at", step.at.value.to_string())
+                .arg("at", last.to_string())
                 .arg("until", until.value.to_string())
                 .also_if(location, SecondaryLabel::UntilHere);
             check.push_diagnostic(late);
@@ -68,6 +74,25 @@ pub(crate) fn check_scenario(
     scenario.bookmarks.iter().for_each(|mark| check_bookmark(mark, check));
     if !check.inventory.from_dump {
         check_capacity(scenario, manifests, check);
+    }
+}
+
+/// Returns the time from a step to its last repetition.
+fn check_repetitions(
+    action: &Action,
+    budget: &mut RepetitionBudget,
+    check: &mut ScenarioChecker<'_>,
+) -> TimeSpan {
+    let Action::Request(request) = action else { return TimeSpan::ZERO };
+    let Some(again) = &request.again else { return TimeSpan::ZERO };
+    match budget.split(request) {
+        Ok((_, repetitions)) => repetitions.duration(),
+        Err(expected) => {
+            let invalid =
+                Diagnostic::error(&contradictions::BAD_REQUEST, check.location(again.span));
+            check.push_diagnostic(invalid.arg("expected", expected));
+            TimeSpan::ZERO
+        }
     }
 }
 

@@ -9,6 +9,7 @@ use crate::diagnostic::{Diagnostics, Severity};
 use crate::expect::predicate::Predicate;
 use crate::plan::step_manifest;
 use crate::simulation_texts::diagnostics::DiagnosticHeading;
+use crate::simulation_texts::diagnostics::contradictions::BAD_REQUEST;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::source::{SourceFiles, Sources, Span};
 use crate::steps::Action;
@@ -42,6 +43,18 @@ pub fn parse_live_action(
         ScenarioChecker { inventory: &world, diagnostics: &mut diagnostics, file, current_span };
     check.check_step_is_supported(&parsed, current_span);
     parsed.check(&mut check);
+    if let Action::Request(request) = &parsed
+        && let Some(again) = &request.again
+    {
+        let location = check.location(again.span);
+        let invalid = crate::diagnostic::Diagnostic::error(&BAD_REQUEST, location);
+        let expected = if lang == Lang::Tr {
+            "`again` olmadan tek bir istek"
+        } else {
+            "one request, without `again`"
+        };
+        check.push_diagnostic(invalid.arg("expected", expected));
+    }
     if diagnostics.has_errors() { Err(first_error(diagnostics, &files, lang)) } else { Ok(parsed) }
 }
 

@@ -23,6 +23,7 @@ pub mod remove_manifest;
 pub mod renew_certificates;
 pub mod replace;
 pub mod request;
+pub mod request_repetitions;
 pub mod resize;
 pub mod restart;
 pub mod resume_rollout;

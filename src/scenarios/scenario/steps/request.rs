@@ -44,6 +44,9 @@ pub struct SendRequest {
     /// The typed command that sent the request. It is only shown, never run. Default: none.
     #[serde(default)]
     pub command: Option<String>,
+    /// The gaps after which the request is sent again, such as `"50ms*20 1s"`. Default: it is sent once.
+    #[serde(default)]
+    pub again: Option<Spanned<String>>,
 }
 
 impl SendRequest {
@@ -69,7 +72,25 @@ impl SendRequest {
             acts_as: Some(impersonate_user).filter(|user| !user.is_empty()),
             as_group: impersonate_groups,
             command: None,
+            again: None,
         }
+    }
+
+    /// Whether the request goes to a program in the cluster, as those of curl do, and so stores no object.
+    pub fn is_for_application(&self) -> bool {
+        let path = self.path.value.split('?').next().unwrap_or_default();
+        let subresource =
+            path.strip_prefix("/api/v1/namespaces/").and_then(|rest| rest.split('/').nth(3));
+        path == "/prova/network" || matches!(subresource, Some("portforward" | "proxy"))
+    }
+
+    /// The length of the request's texts.
+    pub fn size_bytes(&self) -> u64 {
+        let optional = [&self.content_type, &self.user, &self.token, &self.acts_as, &self.command];
+        let texts = [&self.method.value, &self.path.value].into_iter();
+        let texts = texts.chain(self.body.iter().map(|body| &body.value));
+        let texts = texts.chain(optional.into_iter().flatten()).chain(&self.as_group);
+        texts.map(|text| text.len() as u64).sum()
     }
 
     /// The request that this step sends.

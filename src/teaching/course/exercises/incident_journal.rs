@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
 use crate::observe::FactKind;
-use crate::runner::{Run, UserAction};
+use crate::runner::{Run, UserAction, compact_steps};
 use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::load::{parse_action, parse_action_with_objects};
@@ -18,6 +18,8 @@ use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{self, ReadError, SourceLocation, Sources};
 use crate::scenario::steps::Action;
+use crate::scenario::steps::request::SendRequest;
+use crate::scenario::steps::request_repetitions::RepetitionBudget;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::simulation_texts::diagnostics::contradictions::BAD_KUBECTL;
 use crate::simulation_texts::{Key as _, Lang};
@@ -84,7 +86,13 @@ pub(super) fn load_journal_submission(
         return reading.finish(None);
     };
     let Some(source) = reading.files.get(file).cloned() else { return reading.finish(None) };
-    let mut script = JournalParser { exercise, clock: incident.start_time(), steps: Vec::new() };
+    let mut script = JournalParser {
+        exercise,
+        clock: incident.start_time(),
+        steps: Vec::new(),
+        budget: RepetitionBudget::default(),
+        last_request: None,
+    };
     let mut lines = source.text.lines().enumerate();
     while let Some((number, line)) = lines.next() {
         if let Err(error) =
@@ -97,9 +105,10 @@ pub(super) fn load_journal_submission(
             return reading.finish(None);
         }
     }
+    // The repetitions of a request do not move the clock, because other requests may lie between them.
+    parsed.0.until = script.steps.iter().map(|step| step.at).fold(script.clock, SimTime::max);
     parsed.0.steps.extend(script.steps);
     parsed.0.steps.stable_sort_by_key(|step| step.at);
-    parsed.0.until = script.clock;
     loaded
 }
 
@@ -121,6 +130,9 @@ struct JournalParser<'e> {
     exercise: &'e Exercise,
     clock: SimTime,
     steps: Vec<PlannedStep>,
+    budget: RepetitionBudget,
+    /// The last `request` line and its meaning. Earlier releases stored each request of a loop as a line.
+    last_request: Option<(String, SendRequest)>,
 }
 
 impl JournalParser<'_> {
@@ -144,15 +156,37 @@ impl JournalParser<'_> {
                 self.advance_clock(at.since(self.clock))
             }
             "kubectl" | "k" => self.parse_kubectl(argument, rest),
-            _ if line.starts_with("request(") => {
-                let request @ Action::Request(_) = parse_action(line, lang)? else {
-                    return Err(GradingMessage::InvalidLine.text(lang).to_owned());
-                };
-                self.push_step(request, Vec::new());
-                Ok(())
-            }
+            _ if line.starts_with("request(") => self.parse_request(line),
             _ => Err(GradingMessage::InvalidLine.text(lang).to_owned()),
         }
+    }
+
+    fn parse_request(&mut self, line: &str) -> Result<(), String> {
+        let lang = self.exercise.lang;
+        let invalid = GradingMessage::InvalidLine.text(lang);
+        let (text, request) = match self.last_request.take() {
+            Some((text, request)) if text == line => (text, request),
+            Some(_) | None => {
+                let Action::Request(request) = parse_action(line, lang)? else {
+                    return Err(invalid.to_owned());
+                };
+                (line.to_owned(), request)
+            }
+        };
+        let (single, repetitions) =
+            self.budget.split(&request).map_err(|expected| format!("{invalid} ({expected})"))?;
+        self.last_request = Some((text, request));
+        if repetitions.duration() > MAX_TIME.since(self.clock.min(MAX_TIME)) {
+            return Err(time_limit_message(lang));
+        }
+
+        let action = Action::Request(single);
+        self.push_step(action.clone(), Vec::new());
+        for at in repetitions.times(self.clock).skip(1) {
+            let action = Spanned::bare(action.clone());
+            self.steps.push(PlannedStep { at, action, objects: Vec::new(), note: String::new() });
+        }
+        Ok(())
     }
 
     fn parse_kubectl(
@@ -251,16 +285,29 @@ pub fn append_requests<'a>(
         let time = format!("{}.{:09}", clock.as_secs(), clock.as_nanos() % 1_000_000_000);
         format!("at {}s\n", time.trim_end_matches('0').trim_end_matches('.'))
     };
-    let mut writes =
-        actions.filter(|(_, entry)| matches!(entry.action, Action::Request(_))).peekable();
-    if writes.peek().is_some() && !command.is_empty() {
+    let writes = actions.filter(|(_, entry)| matches!(entry.action, Action::Request(_)));
+    let writes = compact_steps(writes.map(|(moment, entry)| (moment, entry.words.as_str())));
+    // A background loop may have sent requests before the command was typed.
+    let first_of_command = writes.iter().position(|(_, words)| count_requests(words) == 1);
+    for (index, (moment, words)) in writes.iter().enumerate() {
         // Writing to a String cannot fail.
-        let _ = writeln!(text, "\n# {}", command.replace(char::is_control, " "));
-    }
-    for (moment, write) in writes {
-        let _ = writeln!(text, "{}{}", at(moment), write.words);
+        if index == first_of_command.unwrap_or(0) && !command.is_empty() {
+            let _ = writeln!(text, "\n# {}", command.replace(char::is_control, " "));
+        }
+        let _ = writeln!(text, "{}{words}", at(*moment));
     }
     text + &at(now)
+}
+
+/// The number of requests that a `request` line sends.
+pub(crate) fn count_requests(line: &str) -> usize {
+    if line.contains("again")
+        && let Ok(Action::Request(request)) = parse_action(line, Lang::En)
+        && let Ok((_, repetitions)) = RepetitionBudget::default().split(&request)
+    {
+        return 1 + usize::try_from(repetitions.count()).unwrap_or(0);
+    }
+    1
 }
 
 /// Describes each failing command in an author's script. Such a script is not a valid test.

@@ -37,7 +37,7 @@ crate::texts! {
         ForbiddenState { tr: "yasaklanan durum gerçekleşti", en: "the forbidden state occurred" },
         OtherState { tr: "küme şu anki hâliyle bu koşulu sağlamıyor", en: "the cluster does not provide this as it is" },
         Provisional {
-            tr: "Ön sonuç: ilk denemede {held}/{held} koşul sağlandı. {all} deneme daha yapılıyor …",
+            tr: "Ön sonuç: ilk koşuda {held}/{held} koşul sağlandı. {all} koşu daha yapılıyor …",
             en: "Provisional: {held}/{held} hold on the first seed. Trying {all} more seeds …",
         },
         RunPasses { tr: "Koşuda başka hiçbir şey başarısız olmaz ya da belirsiz kalmaz", en: "Nothing else in the run fails or is inconclusive" },

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::exercises::incident_journal::split_heredoc;
+use crate::exercises::incident_journal::{count_requests, split_heredoc};
 use crate::grader::grading_texts::GradingMessage;
 use crate::simulation_texts::{Key as _, Lang};
 
@@ -51,7 +51,8 @@ impl<'j> Journal<'j> {
             if let Some(text) = line.strip_prefix('#').filter(|_| !is_head(line)) {
                 comment = Some((index, text.trim()));
             } else if line.starts_with("request(") {
-                step += 1;
+                let first_step = step;
+                step += count_requests(line);
                 match (commands.last_mut().filter(|_| is_continued), comment) {
                     (Some(last), None) => (last.lines.end, last.steps.end) = (next, step),
                     _ => {
@@ -61,7 +62,7 @@ impl<'j> Journal<'j> {
                         commands.push(JournalCommand {
                             label: shorten(label),
                             lines: start..next,
-                            steps: step - 1..step,
+                            steps: first_step..step,
                             is_script: false,
                         });
                         is_continued = comment.take().is_some();

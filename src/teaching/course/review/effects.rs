@@ -77,6 +77,13 @@ impl Replay {
         self.broken_since(other).next().is_some()
     }
 
+    /// Whether the same checks fail as in `other`, about as many requests are lost, and no more pods are missed.
+    pub(super) fn has_result_of(&self, other: &Replay) -> bool {
+        self.failed_checks == other.failed_checks
+            && self.lost_requests.abs_diff(other.lost_requests) <= self.chance()
+            && self.missed_pods.is_subset(&other.missed_pods)
+    }
+
     fn chance(&self) -> u64 {
         CHANCE * self.requests_per_second.max(1)
     }

@@ -11,6 +11,8 @@ mod outage;
 mod report;
 mod work;
 
+use std::cell::RefCell;
+
 use crate::assets::ron_loader::render_load_errors;
 use crate::exercises::exercise_files::load_graded_files;
 use crate::exercises::exercise_revision::workspace_path;
@@ -23,8 +25,9 @@ use crate::kernel::{OrderedMap, SimTime, Span, fnv};
 use crate::practice::{self, Request};
 use crate::runner::Variation;
 use crate::saved_progress::learner_progress::fingerprint;
-use crate::scenario::plan::Plan;
+use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::source;
+use crate::scenario::steps::Action;
 use crate::simulation_texts::Key as _;
 use crate::solution_rules::object_fields::ObjectFields;
 use crate::solution_rules::remarks::find_refused_workloads;
@@ -46,6 +49,8 @@ const MAX_PARTS: u64 = 16;
 /// The maximum simulated time for a review, measured as the number of reviewed commands (or groups of
 /// commands) times the length of the run.
 const TIME_BUDGET: Span = Span::hours(8);
+/// From this many requests to applications on, a review tries to leave them out, because they take most of its time.
+const MANY_REQUESTS: usize = 200;
 const CHART_COLUMNS: u64 = 30;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -145,6 +150,11 @@ fn journal_steps(plan: &Plan, opening: SimTime) -> Vec<usize> {
     added.map(|(index, _)| index).collect()
 }
 
+/// Whether a step is a request to an application, such as one of a loop of curl.
+fn is_application_request(step: &PlannedStep) -> bool {
+    matches!(&step.action.value, Action::Request(request) if request.is_for_application())
+}
+
 /// What an object shares with one that replaces it. Nothing refers to the first kinds by name, and a new object
 /// of the second does not bring back the data.
 fn identity(object: &ObjectFields) -> String {
@@ -207,12 +217,23 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
     })
 }
 
+/// The indices of the journal's requests to applications.
+fn application_requests(plan: &Plan, opening: SimTime) -> Vec<usize> {
+    let mut steps = journal_steps(plan, opening);
+    steps.retain(|index| is_application_request(&plan.steps[*index]));
+    steps
+}
+
 fn count_requests(
     exercise: &Exercise,
     journal: String,
-    (start, end): (SimTime, SimTime),
+    attempt: &Attempt<'_>,
 ) -> Result<Vec<(u64, u64)>, String> {
+    let (start, end) = attempt.period;
     let mut plan = load_plan(exercise, journal)?.with_expectations([]);
+    if attempt.omits_requests {
+        plan = Variation::without(application_requests(&plan, start)).apply(&plan);
+    }
     plan.until = plan.until.max(end);
     let mut run = start_run(plan.into(), Some(FIRST_SEED))?;
     run.skip_causes();
@@ -237,6 +258,11 @@ struct Attempt<'a> {
     plans: Vec<Result<Plan, String>>,
     /// The opening of the incident and the end of the base run.
     period: (SimTime, SimTime),
+    /// Whether the requests to applications are left out, because the attempt has the same result without them.
+    omits_requests: bool,
+    /// The replays so far, by their repair and their omitted steps. Selections that differ only in commands whose
+    /// steps are left out anyway share one.
+    replays: RefCell<OrderedMap<(usize, Vec<usize>), Replay>>,
 }
 
 impl<'a> Attempt<'a> {
@@ -258,7 +284,22 @@ impl<'a> Attempt<'a> {
         let repaired =
             repairs.iter().map(|script| load_plan(exercise, format!("{text}\n{script}")));
         let plans = [Ok(plan)].into_iter().chain(repaired).collect();
-        Ok(Some(Attempt { exercise, journal, size, plans, period: (incident.start_time(), end) }))
+        let (period, replays) = ((incident.start_time(), end), RefCell::default());
+        let mut attempt =
+            Attempt { exercise, journal, size, plans, period, omits_requests: false, replays };
+        attempt.try_omitting_requests()?;
+        Ok(Some(attempt))
+    }
+
+    fn try_omitting_requests(&mut self) -> Result<(), String> {
+        if application_requests(self.plans[0].as_ref()?, self.period.0).len() < MANY_REQUESTS {
+            return Ok(());
+        }
+        let all = (1 << self.count()) - 1;
+        let whole = self.replay(all)?;
+        self.omits_requests = true;
+        self.omits_requests = self.replay(all)?.has_result_of(&whole);
+        Ok(())
     }
 
     fn count(&self) -> usize {
@@ -272,7 +313,20 @@ impl<'a> Attempt<'a> {
         let commands = self.journal.commands.iter().enumerate();
         let omitted = commands.filter(|(index, _)| selection & 1 << (index / self.size) == 0);
         let omitted = omitted.filter_map(|(_, command)| steps.get(command.steps.clone()));
-        replay(self.exercise, &Variation::without(omitted.flatten().copied()).apply(plan))
+        let mut omitted: Vec<usize> = omitted.flatten().copied().collect();
+        if self.omits_requests {
+            omitted.extend(application_requests(plan, self.period.0));
+            omitted.sort_unstable();
+            omitted.dedup();
+        }
+
+        let key = (repair, omitted);
+        if let Some(known) = self.replays.borrow().get(&key) {
+            return Ok(known.clone());
+        }
+        let result = replay(self.exercise, &Variation::without(key.1.iter().copied()).apply(plan))?;
+        self.replays.borrow_mut().insert(key, result.clone());
+        Ok(result)
     }
 }
 
@@ -339,7 +393,7 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
         ("reference", ReviewText::Reference, reference),
     ];
     let futures = futures.into_iter().filter_map(|(name, title, journal)| {
-        Some(Future { name, title, requests: count_requests(exercise, journal, period).ok()? })
+        Some(Future { name, title, requests: count_requests(exercise, journal, &attempt).ok()? })
     });
     Ok(Some(Review { is_solved, commands: commands.collect(), futures: futures.collect(), period }))
 }

@@ -9,7 +9,7 @@ use crate::kernel::Span;
 use crate::runner::{Run, Variation};
 use crate::scenario::plan::Plan;
 
-use super::{journal_steps, load_plan, reference_script};
+use super::{is_application_request, journal_steps, load_plan, reference_script};
 
 /// Runs are compared in windows of this length, and less than one window's requests is no outage. In shorter
 /// windows, a fault that loses only some requests would often lose none by chance.
@@ -61,8 +61,13 @@ pub(crate) fn find_own_outage(exercise: &Exercise, run: &Run) -> Option<u64> {
     let second = |step: &usize| plan.steps[*step].at.as_secs();
     let requests: u64 = run.seen()?.flow.seconds().map(|counts| u64::from(counts.all())).sum();
     let threshold = (requests * WINDOW_SECS / run.now().as_secs().max(1)).max(1);
-    // The requests of one command arrive within a second.
-    let mut suspects: Vec<&[usize]> = steps.chunk_by(|a, b| second(a) == second(b)).collect();
+    // The requests of one command arrive within a second, except those of a loop.
+    let is_one_command = |a: &usize, b: &usize| {
+        let [is_a_request, is_b_request] =
+            [a, b].map(|step| is_application_request(&plan.steps[*step]));
+        is_a_request == is_b_request && (is_a_request || second(a) == second(b))
+    };
+    let mut suspects: Vec<&[usize]> = steps.chunk_by(is_one_command).collect();
     suspects.retain(|command| {
         lost.iter().skip(window_of(second(&command[0]))).sum::<u64>() >= threshold
     });
@@ -72,7 +77,9 @@ pub(crate) fn find_own_outage(exercise: &Exercise, run: &Run) -> Option<u64> {
     let all = from(suspects.first()?);
     let singles =
         suspects.iter().rev().filter(|command| **command != all).map(|command| command.to_vec());
+    // The last suffix may be a single command, which has been tried.
     let suffixes = suspects.iter().skip(1).map(|command| from(command));
+    let suffixes = suffixes.filter(|suffix| !suspects.contains(&suffix.as_slice()));
     let omissions = [all.clone()].into_iter().chain(singles).chain(suffixes);
     let budget = (TIME_BUDGET.as_nanos() / run.now().as_nanos().max(1)).clamp(2, MAX_REPLAYS);
     let mut unavoidable = None;
