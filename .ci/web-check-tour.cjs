@@ -7,7 +7,7 @@ const path = require("node:path");
 /** @typedef {import("playwright-core").Page} Tab */
 
 const STARTER = fs.readFileSync(path.join(__dirname, "../scenarios/exercises/01-a-sefe-devredin/start/bilet.yaml"), "utf8");
-const FIRST_ELECTION = ["50,0 s arıza: etcd-3 adlı üye çöktü", "51,3 s etcd-2, 2/3 oyla etcd lideri seçildi (dönem 2)", "50–51 s hiçbir istek kaybolmadı"];
+const FIRST_ELECTION = ["50,0 s arıza: etcd-3 çöktü", "51,3 s etcd-2, 2/3 oyla etcd lideri seçildi (dönem 2)", "50–51 s hiçbir istek kaybolmadı"];
 const TURNS = [
   { chapter: "12-uzlasma-lider-secimi", id: "turn-leader", headline: /etcd-2 lider/, answer: /Artmaz/, result: FIRST_ELECTION },
   {
@@ -110,10 +110,10 @@ async function playTour(visitor, base) {
   await tells(page, "tour-leader", ...FIRST_ELECTION);
   await button(page, "Lideri öldür").click();
   await stopsWith(page, /çoğunlu/);
-  await tells(page, "tour-leader", "51,3 s arıza: etcd-2 adlı üye çöktü", "51,3 s etcd yazamıyor", "51–59 s hiçbir istek kaybolmadı");
+  await tells(page, "tour-leader", "51,3 s arıza: etcd-2 çöktü", "51,3 s etcd yazamıyor", "51–59 s hiçbir istek kaybolmadı");
   await button(page, "Başlat: etcd-3").click();
   await stopsWith(page, /etcd-1 lider/);
-  await tells(page, "tour-leader", "58,8 s etcd-3 adlı üye yeniden başlatıldı", "59,8 s etcd-1, 2/3 oyla etcd lideri seçildi (dönem 3)");
+  await tells(page, "tour-leader", "58,8 s etcd-3 yeniden başlatıldı", "59,8 s etcd-1, 2/3 oyla etcd lideri seçildi (dönem 3)");
 
   await advanceTo(page, "Yükü artır");
   await page.click("#next");

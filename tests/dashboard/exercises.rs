@@ -168,6 +168,7 @@ fn entering_a_prediction_saves_it_and_enables_playback() {
             | HostEffect::Journal { .. }
             | HostEffect::StopServing
             | HostEffect::ListFolder(_)
+            | HostEffect::ListForCompletion(_)
             | HostEffect::WriteFile { .. }
             | HostEffect::EditFile { .. }
             | HostEffect::Write { .. }
@@ -324,7 +325,7 @@ fn solution_is_shown_after_all_seeds_pass() {
     save(&mut app, id, solution, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
-    assert!(plain_text(&mut app).contains("20 denemenin hepsi geçti"));
+    assert!(plain_text(&mut app).contains("20 koşunun hepsi geçti"));
     keys(&mut app, "s");
     assert!(plain_text(&mut app).contains("tolerationSeconds"));
     // With no failure, the keys have their normal functions.
@@ -371,7 +372,7 @@ fn submission_without_required_fault_step_is_rejected_before_extra_seeds_run() {
         open_exercise("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
     let text = plain_text(&mut app);
     assert!(text.contains("Arızayı silmek onu onarmak değildir"), "{text}");
-    assert!(!text.contains("tohumlarla deneniyor:") && !text.contains("öteki 20 deneme"), "{text}");
+    assert!(!text.contains("tohumlarla deneniyor:") && !text.contains("öteki 20 koşu"), "{text}");
 }
 
 #[test]

@@ -302,6 +302,7 @@ fn saved_session_replays_to_the_same_digest() {
         | HostEffect::Serve
         | HostEffect::StopServing
         | HostEffect::ListFolder(_)
+        | HostEffect::ListForCompletion(_)
         | HostEffect::WriteFile { .. }
         | HostEffect::EditFile { .. }
         | HostEffect::Write { .. }

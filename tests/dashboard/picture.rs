@@ -269,7 +269,7 @@ fn heartbeats_continue_after_a_containerd_crash() {
 #[test]
 fn simultaneous_faults_get_separate_lines() {
     let text = screen_text(&mut open_at("quorum-loss", "60500ms", (120, 36)));
-    for note in ["etcd-1 adlı üye çöktü", "etcd-2 adlı üye çöktü"] {
+    for note in ["etcd-1 çöktü", "etcd-2 çöktü"] {
         assert_eq!(text.matches(note).count(), 1, "{note}: {text}");
     }
 }

@@ -13,7 +13,7 @@ crate::texts! {
         Node { tr: "{name} adlı düğüm", en: "node {name}" },
         Zone { tr: "{name} bölgesi", en: "zone {name}" },
         ControlPlane { tr: "cp-{name} adlı kontrol düzlemi düğümü", en: "control plane cp-{name}" },
-        Etcd { tr: "etcd-{name} adlı üye", en: "member etcd-{name}" },
+        Etcd { tr: "etcd-{name}", en: "member etcd-{name}" },
         AllMembers { tr: "bütün etcd üyeleri", en: "all members of etcd" },
         Apiserver { tr: "apiserver-{name} adlı API sunucusu", en: "API server apiserver-{name}" },
         Scheduler { tr: "scheduler-{name} adlı zamanlayıcı", en: "scheduler scheduler-{name}" },
@@ -117,15 +117,15 @@ crate::texts! {
         Answer { tr: "yanıt: {answer}", en: "answer: {answer}" },
         CommandFailed { tr: "komut başarısız: {command}: {error}", en: "the command failed: {command}: {error}" },
         Candidate {
-            tr: "{member} adlı üye aday oldu (dönem {term})",
+            tr: "{member} aday oldu (dönem {term})",
             en: "{member} became a candidate (term {term})",
         },
         Elected {
-            tr: "{member} adlı üye etcd lideri seçildi (dönem {term})",
+            tr: "{member} etcd lideri seçildi (dönem {term})",
             en: "{member} was elected leader of etcd (term {term})",
         },
         RaftRole {
-            tr: "{member} adlı üye artık {role} (dönem {term})",
+            tr: "{member} artık {role} (dönem {term})",
             en: "{member} is now {role} (term {term})",
         },
         Follower { tr: "takipçi", en: "follower" },

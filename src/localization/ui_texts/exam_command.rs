@@ -96,7 +96,10 @@ crate::texts! {
             en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Complete one before you import",
         },
         AmbiguousName { tr: "bu ad birden çok öğrenciye uyuyor ({students}); dosyayı kimin teslim ettiğini kontrol edin", en: "this name fits several students ({students}); check who handed in the file" },
-        TooLarge { tr: "dosya 8 MiB'den büyük olduğu için okunmadı", en: "the file was not read, because it is larger than 8 MiB" },
+        TooLarge {
+            tr: "dosya 8 MiB'den (günlük ya da sınav dosyasıysa 256 MiB'den) büyük olduğu için okunmadı",
+            en: "the file was not read, because it is larger than 8 MiB (256 MiB for a journal or an exam file)",
+        },
         OutIsOther {
             tr: "{file} zaten var ve bu komutun yazdığı türde bir dosya değil; üzerine yazılmaz, başka bir ad verin",
             en: "{file} exists and is not the kind of file that this command writes, so it is not overwritten; give another name",
@@ -219,6 +222,7 @@ crate::texts! {
             en: "Nothing was reset: only the open part can start over (reset {part}). Open another one first: part N",
         },
         WasReset { tr: "Soru {part} sıfırlandı.", en: "Part {part} has started over." },
+        WorkSetAside { tr: "Önceki çalışmanız şurada saklandı: {files}", en: "Your earlier work is kept in: {files}" },
         ClusterTimeUsed {
             tr: "Bu kümenin dört saatlik sanal süresi bitti. Yaptıklarınız geçerli; yeniden denemek için: baştan {part}",
             en: "This cluster's four virtual hours are over. Your work counts; to try again: reset {part}",

@@ -49,7 +49,7 @@ crate::texts! {
             en: "The former {file} is kept as {copy}; copy any edits of your own from there.",
         },
         UnsavedKept {
-            tr: "Kaydedilmemiş dosyalar {folder} klasöründe saklandı: {names}\nGeri almak için: cp {shell_file} .",
+            tr: "Kaydedilmemiş dosyalar {folder} klasöründe saklandı: {names}\nGeri getirmek için: cp {shell_file} .",
             en: "Unsaved files are kept in {folder}: {names}\nTo get one back: cp {shell_file} .",
         },
         UnsavedLost {

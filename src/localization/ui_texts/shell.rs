@@ -6,16 +6,44 @@ crate::texts! {
     pub enum ShellText {
         About { tr: "Benzetilen bir kümeye bağlı bir kabuk açar", en: "Open a shell beside a simulated cluster" },
         LimitHelp { tr: "betikteki bir satırın bekleyebileceği en uzun sanal süre", en: "How long one line of a script may wait, in virtual time" },
-        SaveHelp { tr: "oturumu bu senaryo dosyasına kaydeder", en: "Save the session as this scenario file" },
+        SaveHelp {
+            tr: "oturumu bu senaryo dosyasına kaydeder; terminalde öntanımlı: .prova/serve-N.ron",
+            en: "Save the session as this scenario; default in a terminal: .prova/serve-N.ron",
+        },
         AtHelp { tr: "başlanacak sanal an; verilmezse kümenin hazır olduğu an", en: "Virtual time to start at; default: when the cluster is ready" },
-        ResumeHelp { tr: "kaydedilmiş oturumu kaldığı yerden sürdürür", en: "Continue a saved session where it ended" },
+        ResumeHelp {
+            tr: "kaydedilmiş oturumu kaldığı yerden sürdürür; dosya verilmezse en yenisini açar",
+            en: "Continue a saved session where it ended; without a file, the newest",
+        },
+        Continue { tr: "Kaldığınız yerden sürdürmek için: prova shell --resume {shell_file}", en: "To continue: prova shell --resume {shell_file}" },
+        EarlierSession {
+            tr: "Bu yeni bir küme. Önceki oturumu sürdürmek için: prova shell --resume {shell_file}",
+            en: "This is a new cluster. To continue the earlier session: prova shell --resume {shell_file}",
+        },
+        NoSavedSession {
+            tr: "bu klasörde kaydedilmiş oturum yok; dosyayı belirtin: prova shell --resume oturum.ron",
+            en: "there is no saved session in this folder; name its file: prova shell --resume session.ron",
+        },
+        NewerFilesKept {
+            tr: "Zaman geri alındı; dosyaların daha yeni hâlleri şurada duruyor: {files}",
+            en: "Time went back; the newer versions of your files are kept as: {files}",
+        },
+        LoopStopped {
+            tr: "Oturum, kaydedilebilecek en büyük boyuta yaklaştı; istek gönderen komut durduruldu. kubectl ile yaptığınız değişiklikler kaydedilmeye devam ediyor.",
+            en: "The session is near the largest size that can be saved, so the command that sends requests was stopped. Your changes with kubectl are still saved.",
+        },
+        SessionFull {
+            tr: "Oturum, kaydedilebilecek en büyük boyuta ulaştı. Yaptıklarınız kaydedildi; yeni değişiklikler için yeni bir oturum açın.",
+            en: "The session has the largest size that can be saved. Your work is saved; start a new session for more changes.",
+        },
+        ProgramNotSimulated { tr: "{name} programı benzetilmiyor", en: "the program {name} is not simulated" },
         Welcome {
             tr: "Küme hazır. Deneyin: kubectl get nodes · komutlar: help · çıkış: exit",
             en: "The cluster is ready. Try: kubectl get nodes · commands: help · quit: exit",
         },
         Help {
-            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  etcdctl         etcd'ye doğrudan bağlanır; komutları için: etcdctl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  :do ADIM        arıza çıkarır: :do crash(node(\"n1\")) (vaka ve sınav dışında)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort sudo\n  tail tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.",
-            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  etcdctl         talks to etcd directly; for its commands: etcdctl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  :do STEP        a fault: :do crash(node(\"n1\")) (not in incidents and exams)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort sudo\n  tail tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.",
+            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  etcdctl         etcd'ye doğrudan bağlanır; komutları için: etcdctl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  :do ADIM        arıza çıkarır: :do crash(node(\"n1\")) (vaka ve sınav dışında)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill less ls mkdir more mv printf ps pwd read rm sed seq sh\n  sort sudo tail tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.\nKendi kabuğunuzla ve kubectl'inizle çalışmak için: prova serve",
+            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  etcdctl         talks to etcd directly; for its commands: etcdctl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  :do STEP        a fault: :do crash(node(\"n1\")) (not in incidents and exams)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill less ls mkdir more mv printf ps pwd read rm sed seq sh\n  sort sudo tail tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.\nTo use your own shell and kubectl: prova serve",
         },
         Usage { tr: "kullanım: {example}", en: "usage: {example}" },
         NotSimulated { tr: "`{what}` benzetilmiyor. {advice}", en: "`{what}` is not simulated. {advice}" },
@@ -115,7 +143,6 @@ crate::texts! {
             tr: "İnternet erişimi yok; dosyayı indirip adını -f ile verin.",
             en: "There is no internet here; download the file and give -f its name.",
         },
-        UseHead { tr: "cat, head, tail ya da grep kullanın.", en: "Use cat, head, tail or grep." },
         NotBuiltIn {
             tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl'i bağlamak için: prova serve (panelde :serve)",
             en: "{what} is not built in.\nTo connect a real kubectl: prova serve (in the dashboard, :serve)",

@@ -64,6 +64,8 @@ impl From<KeyPress> for EditKey {
             Key::Letter(ch) => EditKey::Insert(ch),
             Key::Backspace => EditKey::Backspace,
             Key::Delete => EditKey::Delete,
+            Key::Left if press.ctrl => EditKey::WordLeft,
+            Key::Right if press.ctrl => EditKey::WordRight,
             Key::Left => EditKey::Left,
             Key::Right => EditKey::Right,
             Key::Home => EditKey::Home,

@@ -27,7 +27,7 @@ impl Workstation {
         if checked >= count {
             return;
         }
-        let mut actions = timeline.actions().iter().skip(checked);
+        let mut actions = timeline.actions().iter_from(checked);
         if let Some(image) = actions.find_map(|(_, entry)| run.unverified_image(&entry.action)) {
             self.image_note = ImageNote::Shown;
             self.note(&ShellText::ImageAssumed.fill(self.lang, &[("image", image)]));

@@ -3,7 +3,7 @@
 //! In bash, a job that was started with `&` outlives the shell. Here the clock stops with the shell, so the rest of
 //! such a job would be lost.
 //!
-//! Simplified: a job that sleeps or watches is not waited for, because it may never end.
+//! Simplified: a job that watches is not waited for, because it may never end. It is reported when the session ends.
 
 use crate::kernel::{SimTime, Span};
 use crate::runner::Timeline;
@@ -26,7 +26,7 @@ pub(super) enum BackgroundWait {
     Expired,
 }
 
-fn is_unfinished(job: &Job) -> bool {
+fn is_writing(job: &Job) -> bool {
     match &job.program {
         Program::Kubectl(process) => process.is_unfinished(),
         Program::Etcdctl(process) => process.is_awaiting_response(),
@@ -37,10 +37,28 @@ fn is_unfinished(job: &Job) -> bool {
 }
 
 impl Workstation {
-    /// Makes the next polls ask for the clock until every background job has ended, sleeps or watches. The
-    /// shell does this by itself when it exits.
+    /// Makes the next polls ask for the clock until every background job has ended or watches.
     pub fn finish_background_writes(&mut self) {
         self.background_wait = BackgroundWait::Requested;
+    }
+
+    /// Like [`Self::finish_background_writes`], but the jobs end with the wait, so any that is left is reported.
+    /// The shell does this by itself when it exits.
+    pub fn end_background_jobs(&mut self) {
+        self.finish_background_writes();
+        self.is_ending = true;
+    }
+
+    /// Whether ending the shell now would cut a background job short. `kubectl port-forward` and `kubectl proxy`
+    /// have no end of their own, and so do not count.
+    pub fn has_unfinished_job(&self) -> bool {
+        let mut jobs = self.jobs.values().filter(|job| job.is_background).peekable();
+        if jobs.peek().is_none() {
+            return self.table.has_background_jobs();
+        }
+        let is_listening =
+            |job: &Job| matches!(&job.program, Program::Kubectl(process) if process.is_listening());
+        !jobs.all(is_listening) || self.network.has_background_request()
     }
 
     /// Whether the wait that [`Self::finish_background_writes`] has requested still goes on.
@@ -54,16 +72,22 @@ impl Workstation {
         self.background_wait == BackgroundWait::Expired
     }
 
-    /// Whether a background job is in a write or a request, or awaits its turn to start a command.
+    /// Whether a background job may write once the clock has moved: it sends requests or sleeps.
     pub fn has_background_write(&self) -> bool {
-        self.jobs.values().any(|job| job.is_background && is_unfinished(job))
+        let is_sleeping = |job: &Job| job.is_background && matches!(job.program, Program::Sleep(_));
+        self.has_background_request() || self.jobs.values().any(is_sleeping)
+    }
+
+    /// Whether a background job is in a write or a request, or awaits its turn to start a command.
+    fn has_background_request(&self) -> bool {
+        self.jobs.values().any(|job| job.is_background && is_writing(job))
             || self.network.has_background_request()
     }
 
     /// Whether a `wait` in the foreground may move the clock for one more turn, as `sleep` does. Otherwise it
     /// would never return while the clock is paused.
     pub(super) fn take_wait_turn(&mut self) -> bool {
-        if !self.has_background_write() || !self.table.is_waiting_for_jobs(self.shell) {
+        if !self.has_background_request() || !self.table.is_waiting_for_jobs(self.shell) {
             return false;
         }
         self.wait_turns = self.wait_turns.saturating_add(1);
@@ -72,22 +96,23 @@ impl Workstation {
 
     /// Call this when all processes are blocked. Returns whether the wait goes on.
     pub(super) fn continue_background_wait(&mut self, timeline: &Timeline) -> bool {
+        let end = if self.can_extend_run { SimTime::MAX } else { timeline.end() };
         let deadline = match self.background_wait {
             BackgroundWait::NotWaiting | BackgroundWait::Expired => return false,
-            BackgroundWait::Requested => (self.now + GRACE_PERIOD).min(timeline.end()),
+            BackgroundWait::Requested => (self.now + GRACE_PERIOD).min(end),
             BackgroundWait::Until(deadline) => deadline,
         };
         let is_pending = self.has_background_write();
-        if is_pending && self.now < deadline {
+        if is_pending && self.now < deadline.min(end) {
             self.background_wait = BackgroundWait::Until(deadline);
             return true;
         }
 
         // At the end of the run, a job's remaining commands fail at once, so it is no longer pending.
-        let has_run_ended =
-            self.background_wait != BackgroundWait::Requested && self.now >= timeline.end();
+        let has_run_ended = self.background_wait != BackgroundWait::Requested && self.now >= end;
         self.background_wait = BackgroundWait::NotWaiting;
-        if is_pending || has_run_ended {
+        let is_cut_short = std::mem::take(&mut self.is_ending) && self.has_unfinished_job();
+        if is_pending || has_run_ended || is_cut_short {
             self.note(ShellText::JobUnfinished.text(self.lang));
             self.background_wait = BackgroundWait::Expired;
         }

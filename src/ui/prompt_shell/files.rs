@@ -3,6 +3,8 @@
 //! The working folder is loaded on demand, and reloaded for each command line. Until a path is loaded, the
 //! shell treats it like a container image file with unknown content.
 
+mod newer_versions;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -33,6 +35,14 @@ const MAX_HISTORY: usize = 64;
 /// The files that the session wrote, by absolute path. `None` marks a deleted file.
 type Changes = BTreeMap<String, Option<Inode>>;
 
+/// A text that an editor has saved.
+#[derive(Debug)]
+struct EditorVersion {
+    at: SimTime,
+    path: String,
+    inode: Inode,
+}
+
 #[derive(Debug)]
 pub(super) struct SessionFiles {
     /// The exercise's folder, with a trailing slash.
@@ -46,6 +56,8 @@ pub(super) struct SessionFiles {
     /// time zero.
     history: Vec<(SimTime, Changes)>,
     current: usize,
+    /// What editors have saved at the times that `history` covers, oldest first.
+    editor_versions: Vec<EditorVersion>,
     /// The changed files that are yet to be written to the exercise's folder.
     unwritten: BTreeSet<String>,
     has_reported_error: bool,
@@ -96,6 +108,21 @@ impl Workstation {
         self.files.written().filter_map(read).collect()
     }
 
+    /// The kubeconfig, if kubectl has written one.
+    pub fn kubeconfig(&self) -> Option<&str> {
+        let inode = self.files.changes().get(KUBECONFIG)?.as_ref()?;
+        let Content::File(bytes) = &inode.content else { return None };
+        std::str::from_utf8(bytes).ok()
+    }
+
+    /// Restores the files to their state at `now`, and says where their newer versions are.
+    pub(super) fn seek_files(&mut self, now: SimTime) {
+        let copies = self.files.seek(now);
+        if !copies.is_empty() {
+            self.note(&ShellText::NewerFilesKept.fill(self.lang, &[("files", copies.join(" "))]));
+        }
+    }
+
     /// Leaves the present files out of [`Workstation::file_changes`] until the user changes them.
     pub fn mark_files_as_given(&mut self) {
         self.files.given = self.files.changes().clone();
@@ -138,6 +165,7 @@ impl SessionFiles {
             volume: Volume::default(),
             history: vec![(SimTime::ZERO, Changes::new())],
             current: 0,
+            editor_versions: Vec::new(),
             unwritten: BTreeSet::new(),
             has_reported_error: false,
             given: Changes::new(),
@@ -171,6 +199,11 @@ impl SessionFiles {
         files.map(|(path, _)| path.as_str())
     }
 
+    /// Whether the session has deleted this path.
+    pub(super) fn is_deleted(&self, path: &str) -> bool {
+        self.changes().get(path).is_some_and(Option::is_none)
+    }
+
     /// Whether the session has changed this path, something in it, or a directory above it.
     pub(super) fn is_changed(&self, path: &str) -> bool {
         self.changes().keys().any(|changed| is_within(changed, path) || is_within(path, changed))
@@ -201,18 +234,34 @@ impl SessionFiles {
 
     pub(super) fn forget_history(&mut self) {
         (self.history, self.current) = (vec![(SimTime::ZERO, self.changes().clone())], 0);
+        self.editor_versions.clear();
     }
 
-    /// Restores the files to their state at `now`.
-    pub(super) fn seek(&mut self, now: SimTime) {
+    /// Restores the files to their state at `now`. Returns the paths at which newer versions are kept.
+    fn seek(&mut self, now: SimTime) -> Vec<String> {
         let index = self.history.partition_point(|(at, _)| *at <= now).saturating_sub(1);
+        let copies =
+            if index < self.current { self.keep_newer_versions(index) } else { Vec::new() };
         if std::mem::replace(&mut self.current, index) != index {
             self.rebuild();
         }
+        copies
     }
 
     pub(super) fn forget_future(&mut self) {
-        self.history.truncate(self.current + 1);
+        if self.current + 1 < self.history.len() {
+            let at = self.history[self.current].0;
+            self.editor_versions.retain(|version| version.at <= at);
+            self.history.truncate(self.current + 1);
+        }
+    }
+
+    /// Records that an editor has just saved the file at `path`.
+    pub(super) fn mark_edited(&mut self, path: &str, now: SimTime) {
+        if let Some(Some(inode)) = self.changes().get(path) {
+            let version = EditorVersion { at: now, path: path.to_owned(), inode: inode.clone() };
+            self.editor_versions.push(version);
+        }
     }
 
     fn rebuild(&mut self) {
@@ -397,6 +446,7 @@ impl SessionFiles {
     /// edit it there.
     pub(super) fn on_saved(&mut self, path: &str, is_saved: bool) {
         if is_saved && host_name(path).is_some() {
+            self.editor_versions.retain(|version| version.path != path);
             for (_, changes) in &mut self.history {
                 changes.retain(|changed, _| !is_within(path, changed));
             }

@@ -59,6 +59,8 @@ pub enum HostEffect {
     StopServing,
     /// Call `App::provide` with the names in this folder. A folder's name ends with a slash.
     ListFolder(String),
+    /// Like `ListFolder`, but for the Tab key: call `App::complete_with`.
+    ListForCompletion(String),
     /// Write a file to the working folder on behalf of the shell, and call `App::provide` with the result.
     WriteFile { name: String, bytes: Vec<u8>, replace: bool },
     /// Like `EditText`, but for a file in the shell. `program` is the editor command that the user typed.

@@ -66,9 +66,8 @@ impl KubectlProcess {
         let progress = self.session.poll(timeline);
         let is_connected = matches!(self.session.shell_request(), Some(IoRequest::Interact { .. }));
         if is_connected && timeline.cursor() != before {
-            let latest = timeline.actions().iter().last();
-            self.has_remote_terminal |=
-                latest.is_some_and(|(_, entry)| opens_terminal(&entry.action));
+            let latest = timeline.actions().last();
+            self.has_remote_terminal |= latest.is_some_and(|entry| opens_terminal(&entry.action));
         }
         progress
     }
@@ -227,12 +226,8 @@ impl Workstation {
     ) -> Turn {
         let (pid, progress) = (process.pid, self.poll_kubectl(process, answer, timeline));
         self.branches.extend(process.session.take_branches());
-        let (stdout, stderr) = process.session.take_raw_output();
+        let (mut stdout, stderr) = process.session.take_raw_output();
         let (mut is_active, input_bytes) = (false, process.input.len());
-        // Print warnings before the result and errors after it, but keep a prompt as the last output.
-        let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
-        let (first, last) =
-            stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
         let is_refused = |tool| {
             refusals::is_refused_in_pod(tool, stderr.as_bytes())
                 || refusals::is_refused_in_pod(tool, &stdout)
@@ -242,6 +237,16 @@ impl Workstation {
         }
         let advice = (is_refused("etcdctl") && !self.is_incident)
             .then(|| format!("[prova] {}\n", ShellText::UseEtcdctlAtPrompt.text(self.lang)));
+        // A pod's terminal has one stream for both outputs.
+        if process.has_remote_terminal
+            && let Ok(text) = std::str::from_utf8(&stdout)
+        {
+            stdout = refusals::translate_pod_refusals(text, self.lang).into_bytes();
+        }
+        // Print warnings before the result and errors after it, but keep a prompt as the last output.
+        let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
+        let (first, last) =
+            stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
         let stderr = self.translate(&stderr) + &advice.unwrap_or_default();
         let outputs =
             [(Stream::Stdout, first), (Stream::Stderr, stderr.as_bytes()), (Stream::Stdout, last)];

@@ -12,10 +12,12 @@
 //! |---|---|
 //! | `files` | the session's files, laid over the working folder |
 //! | `programs` | `sleep`, `watch`, the editor, `save` and `rewind` |
+//! | `pager` | `less` and `more` |
 //! | `minikube` | `minikube ip` and `minikube service --url` |
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `command_rate` | the limit on how fast a loop starts kubectl and etcdctl |
 //! | `background_writes` | the wait for background jobs when a session ends |
+//! | `write_limits` | writes at the end of a run, and in a session that is too long |
 //! | `etcdctl` | etcdctl as a process |
 //! | `steps` | `:do`, and the journaling of steps |
 //! | `step_advice` | the `:do` line that replaces a refused command |
@@ -28,7 +30,8 @@
 //! | `windows_paths` | the hint for a path with backslashes |
 //! | `settings` | saving and restoring the user's shell settings |
 //! | `host_effect` | the side effects that the front end (terminal or browser) executes |
-//! | `command_line` | the optional `kubectl`, and completion |
+//! | `command_line` | the optional `kubectl` |
+//! | `completion` | the Tab key |
 //! | `typed_command` | the text under which a command is journaled, with secrets hidden |
 
 use prova_api as api;
@@ -45,6 +48,7 @@ mod assumed_images;
 mod background_writes;
 mod command_line;
 mod command_rate;
+mod completion;
 mod etcdctl;
 mod files;
 mod host_effect;
@@ -52,6 +56,7 @@ mod kubectl;
 mod minikube;
 mod network;
 mod output;
+mod pager;
 mod programs;
 mod refusals;
 mod settings;
@@ -61,6 +66,7 @@ mod step_advice;
 mod steps;
 mod typed_command;
 mod windows_paths;
+mod write_limits;
 
 use std::collections::BTreeMap;
 
@@ -82,8 +88,8 @@ pub use kubectl::separate_exec;
 pub use output::{Output, screen_text};
 use programs::{Job, PROGRAMS};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
-pub use prova_shell::line_editor::LineEditor;
-pub use status::Status;
+pub use prova_shell::line_editor::{LineEditor, MAX_HISTORY_ENTRIES};
+pub use status::{Status, last_job_turn};
 pub use steps::parse_typed_step;
 pub use typed_command::kubectl_text;
 
@@ -111,6 +117,12 @@ pub struct Workstation {
     pub lang: Lang,
     /// How far back `rewind` may go, if the front end allows it.
     pub earliest_time: Option<SimTime>,
+    /// Whether the front end gives the run a later end when [`Self::take_extension_request`] asks for one.
+    pub can_extend_run: bool,
+    needs_extension: bool,
+    line_writes: write_limits::LineWrites,
+    /// Whether the background jobs end with the present wait for them.
+    is_ending: bool,
     /// Whether kubectl looks for a file in the working folder before the exercise's folder.
     prefers_working_folder: bool,
     is_interactive: bool,
@@ -161,6 +173,10 @@ impl Workstation {
         let mut workstation = Workstation {
             lang,
             earliest_time: None,
+            can_extend_run: false,
+            needs_extension: false,
+            line_writes: write_limits::LineWrites::default(),
+            is_ending: false,
             prefers_working_folder: false,
             is_interactive,
             is_incident: exercise.is_some_and(|exercise| exercise.incident.is_some()),
@@ -247,6 +263,11 @@ impl Workstation {
         reading.or((self.status == Status::Ready).then_some("$ "))
     }
 
+    /// Whether the next line continues a command, as the lines of a here-document do.
+    pub fn is_continuing_command(&self) -> bool {
+        self.prompt() == Some("> ")
+    }
+
     /// Sends a line of input, and returns it with `kubectl` in front if the user left that word out.
     pub fn enter_line(&mut self, line: &str) -> String {
         let is_command = self.status == Status::Ready;
@@ -317,6 +338,7 @@ impl Workstation {
 
     fn on_input(&mut self) {
         self.command_rate = command_rate::CommandRate::default();
+        self.line_writes = write_limits::LineWrites::default();
         (self.is_body_noted, self.network.is_name_unknown) = (false, false);
         (self.sleep_count, self.wait_turns) = (0, 0);
         (self.status, self.label) = (Status::Busy, String::new());
@@ -380,16 +402,22 @@ impl Workstation {
         false
     }
 
-    fn note(&mut self, text: &str) {
+    /// Adds a message of Prova to the output.
+    pub fn note(&mut self, text: &str) {
         self.output.push(Output::Note(format!("[prova] {text}")));
     }
 
     /// Runs until all processes are blocked. Only API writes, `etcdctl`, `exec` and `rewind` in the foreground
     /// change the virtual time.
     pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
+        timeline.set_extensible(self.can_extend_run);
+        // A server's client may have left one, which is not about this shell's commands.
+        timeline.take_blocked_write();
         let is_blocked =
             (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));
         self.status = if is_blocked { self.blocked_status(timeline) } else { Status::Busy };
+        timeline.set_extensible(false);
+        self.needs_extension |= self.can_extend_run && self.is_stuck_at_end(timeline.end());
         if self.status == Status::Reading
             && self.is_interactive
             && let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = self.output.last_mut()
@@ -409,19 +437,25 @@ impl Workstation {
             self.rewound_seconds += self.now.as_secs() - now.as_secs() + 1;
         }
         self.now = now;
-        self.files.seek(now);
+        self.seek_files(now);
         self.note_assumed_image(timeline);
         // The clock has moved since the last poll, so a command must see its response before its timeout.
-        let mut is_active = self.poll_background_requests(timeline);
+        let mut is_active = self.limit_writes(true, timeline, Self::poll_background_requests);
         is_active |= self.run_processes();
         self.note_step_advice(timeline.run());
         self.stop_interrupted_steps(timeline);
         self.close_interrupted_sessions(timeline);
-        for pid in self.jobs.keys().copied().collect::<Vec<_>>() {
-            is_active |= self.recipient.is_none() && self.run_job(pid, timeline);
+        let jobs: Vec<(Pid, bool)> =
+            self.jobs.values().map(|job| (job.pid, job.is_background)).collect();
+        for (pid, is_background) in jobs {
+            let run = |shell: &mut Self, timeline: &mut Timeline| shell.run_job(pid, timeline);
+            is_active |=
+                self.recipient.is_none() && self.limit_writes(is_background, timeline, run);
         }
         // Poll network requests last, so that kubectl reports a forwarded connection before the client exits.
-        is_active || self.poll_foreground_requests(timeline) || timeline.run().now() != now
+        is_active
+            || self.limit_writes(false, timeline, Self::poll_foreground_requests)
+            || timeline.run().now() != now
     }
 
     /// Runs the processes on a copy of the files, which is discarded if they access a file that has not been

@@ -10,7 +10,7 @@ use prova_shell::{NetworkReply, NetworkRequest, Pid};
 
 use crate::api_proxy;
 use crate::kernel::{SimTime, Span};
-use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
+use crate::runner::{ClientOutput, OpenClientRequests, Run, Timeline};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::shell::ShellText;
 
@@ -106,6 +106,10 @@ impl Network {
 
     pub(super) fn is_waiting(&self) -> bool {
         !self.foreground.pending.is_empty() || !self.background_replies.is_empty()
+    }
+
+    pub(super) fn has_foreground_request(&self) -> bool {
+        !self.foreground.pending.is_empty()
     }
 
     pub(super) fn has_background_request(&self) -> bool {
@@ -214,6 +218,13 @@ impl Listener {
 }
 
 impl Workstation {
+    /// The last command line with its credentials hidden, or its first word if it may hold a Secret's content.
+    pub fn masked_line(&self, run: &Run) -> String {
+        let line = &self.network.line;
+        network_text(line, run)
+            .unwrap_or_else(|| line.split(' ').next().unwrap_or_default().to_owned())
+    }
+
     pub(super) fn send_request(&mut self, id: u64, request: &NetworkRequest, is_background: bool) {
         let is_from_line =
             !self.network.has_background_job || self.network.line.contains(request.destination().0);

@@ -11,7 +11,7 @@ use crate::course::grading_texts::GradingMessage;
 use crate::course::incident_journal::{MAX_TIME, parse_sleep_duration, time_limit_message};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format::format_timestamp;
-use crate::runner::Timeline;
+use crate::runner::{BlockedWrite, Timeline};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::shell::ShellText;
 
@@ -21,9 +21,9 @@ use super::kubectl::KubectlProcess;
 use super::step_advice::StepAdvice;
 use super::{HostFiles, Output, Recipient, Workstation};
 
-pub(super) const PROGRAMS: [&str; 17] = [
+pub(super) const PROGRAMS: [&str; 19] = [
     "kubectl", "k", "sleep", "watch", "vi", "vim", "nano", "save", "rewind", "clear", "help",
-    "yardim", "yardım", "minikube", "etcdctl", ":do", ":eylem",
+    "yardim", "yardım", "minikube", "etcdctl", ":do", ":eylem", "less", "more",
 ];
 
 /// The maximum duration of a `sleep`. It is also used for `sleep infinity`.
@@ -147,7 +147,12 @@ impl Workstation {
         if asks_host && job.is_background && !self.command_rate.admit(true, self.now) {
             return Turn::Blocked;
         }
+        let is_step = ["etcdctl", ":do", ":eylem"].contains(&job.name());
+        if is_step && timeline.admit_write(false) == Err(BlockedWrite::AwaitsExtension) {
+            return Turn::Blocked;
+        }
         match job.name() {
+            "less" | "more" => self.run_pager(job),
             "kubectl" | "k" => self.start_kubectl(job, timeline),
             "etcdctl" => self.start_etcdctl(job, timeline),
             ":do" | ":eylem" => self.run_step(job, timeline).unwrap_or_else(|turn| turn),
@@ -289,10 +294,13 @@ impl Workstation {
         };
         match answer.map(|answer| answer.map(|mut files| files.pop().unwrap_or_default().1)) {
             Some(Ok(new)) if new == text.as_bytes() => Turn::Exit(0),
-            Some(Ok(new)) => self
-                .files
-                .write(&path, &new, self.now)
-                .map_or_else(|error| fail(&error), |()| Turn::Exit(0)),
+            Some(Ok(new)) => {
+                if let Err(error) = self.files.write(&path, &new, self.now) {
+                    return fail(&error);
+                }
+                self.files.mark_edited(&path, self.now);
+                Turn::Exit(0)
+            }
             Some(Err(error)) => fail(&error),
             None => {
                 let name = path.rsplit('/').next().unwrap_or_default().to_owned();
@@ -375,10 +383,10 @@ impl Workstation {
         let target = self.now.saturating_sub(span);
         timeline.seek(target.max(earliest));
         self.branches.extend(timeline.drop_later_actions());
-        self.files.seek(target);
-        self.files.forget_future();
         let time = format_timestamp(self.lang, timeline.run().now());
         self.note(&ShellText::Rewound.fill(self.lang, &[("at", time)]));
+        self.seek_files(target);
+        self.files.forget_future();
         Turn::Exit(0)
     }
 }

@@ -42,7 +42,6 @@ pub(super) fn describe(what: &NotSimulated, is_incident: bool, lang: Lang) -> St
             word if NODE_COMMANDS.contains(&word) => ShellText::UseNodeObjects,
             "etcdutl" if !is_incident => ShellText::UseEndpointStatus,
             "etcdutl" => ShellText::UseHelp,
-            "less" | "more" => ShellText::UseHead,
             word if prova_kubectl::is_verb(word) => ShellText::UseKubectl,
             word => match find_similar_program(word) {
                 Some(name) => {
@@ -80,5 +79,20 @@ pub(super) fn translate_kubectl(stderr: &str, is_incident: bool, lang: Lang) -> 
         ),
         None => line.to_owned(),
     };
-    stderr.split_inclusive('\n').map(translate).collect()
+    translate_pod_refusals(stderr, lang).split_inclusive('\n').map(translate).collect()
+}
+
+/// Translates a container's message that a program is not simulated. A container knows no language, because its
+/// output is part of the run.
+pub(super) fn translate_pod_refusals(output: &str, lang: Lang) -> String {
+    let translate = |line: &str| {
+        let (before, rest) = line.split_once("[prova] the program ")?;
+        let (name, after) = rest.split_once(" is not simulated")?;
+        let message = ShellText::ProgramNotSimulated.fill(lang, &[("name", name)]);
+        after.trim().is_empty().then(|| format!("{before}[prova] {message}{after}"))
+    };
+    output
+        .split_inclusive('\n')
+        .map(|line| translate(line).unwrap_or_else(|| line.to_owned()))
+        .collect()
 }

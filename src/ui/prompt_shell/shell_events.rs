@@ -34,7 +34,7 @@ impl Workstation {
             Event::Prompt { continuation: true, .. } => "> ".clone_into(&mut self.label),
             Event::Exited { session, code } if session == self.shell => {
                 self.exit_code = Some(code);
-                self.finish_background_writes();
+                self.end_background_jobs();
             }
             Event::Network { session, id, request } => {
                 // Nothing waits for the request of a process that has been killed meanwhile.

@@ -13,6 +13,12 @@ const MAX_SKIPPED_SLEEPS: u32 = 30;
 /// clock.
 const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
 
+/// The latest time, up to `at`, at which background jobs get a turn. A clock that follows real time stops only at
+/// such times while a job runs, so that the gaps between a loop's requests are equal, and are stored in a few bytes.
+pub fn last_job_turn(at: SimTime) -> SimTime {
+    SimTime::from_nanos(at.as_nanos() - at.as_nanos() % POLL_INTERVAL.as_nanos())
+}
+
 /// The state of the workstation, which tells the front end what to do next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {

@@ -41,11 +41,12 @@ pub(super) fn quote_step(line: &str) -> Option<String> {
 impl Workstation {
     /// Refuses a step that could not be replayed. The journal of an incident or an exam holds only API requests,
     /// so a step would change the cluster on the screen, but not the one that is graded.
-    pub(super) fn admit_step(&self, timeline: &Timeline) -> Result<(), Turn> {
+    pub(super) fn admit_step(&self, timeline: &mut Timeline) -> Result<(), Turn> {
         if self.is_incident {
             Err(Turn::Fail(1, IncidentText::OnlyKubectl.text(self.lang).to_owned()))
-        } else if timeline.run().now() >= timeline.end() {
-            Err(Turn::Fail(1, ShellText::RunHasEnded.text(self.lang).to_owned()))
+        } else if timeline.admit_write(false).is_err() {
+            // `limit_writes` says why.
+            Err(Turn::Exit(1))
         } else {
             Ok(())
         }

@@ -1,7 +1,7 @@
 //! Builds the text under which a typed command is journaled and shown, with secrets hidden.
 //!
 //! It hides the values of Secrets, and the credentials in options such as `--token`, in URLs, in `Authorization`
-//! headers, and in variables whose names end in `PASSWORD` or `TOKEN`. The saved request itself holds all of
+//! and `Cookie` headers, and in variables whose names end in `PASSWORD` or `TOKEN`. The saved request itself holds all of
 //! them.
 
 use crate::api::{Kind, Secret, base64};
@@ -15,8 +15,14 @@ const MAX_CHARS: usize = 400;
 /// A shorter value of a Secret, such as `1`, would be found in unrelated arguments.
 const MIN_SECRET_BYTES: usize = 4;
 /// The flags of kubectl, curl and wget whose value is a credential.
-const CREDENTIAL_FLAGS: [&str; 5] =
-    ["--docker-password", "--http-password", "--oauth2-bearer", "--password", "--token"];
+const CREDENTIAL_FLAGS: [&str; 6] = [
+    "--cookie",
+    "--docker-password",
+    "--http-password",
+    "--oauth2-bearer",
+    "--password",
+    "--token",
+];
 /// The flags of curl that take `USER:PASSWORD`. In other programs, their value is no credential.
 const USER_FLAGS: [&str; 2] = ["--user", "-u"];
 /// The schemes of an `Authorization` header, in lower case.
@@ -41,7 +47,7 @@ pub fn kubectl_text(line: &str, args: &[String], run: &Run) -> String {
 /// The text of a line that runs a program such as curl. The shell does not report that program's arguments, so a
 /// line that may hold a Secret's content has no text.
 pub(super) fn network_text(line: &str, run: &Run) -> Option<String> {
-    let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
+    let words: Vec<String> = hide_cookies(line).split(' ').map(str::to_owned).collect();
     let text = hide_secrets(&words, &secret_values(run)).join(" ");
     (!line.to_ascii_lowercase().contains("secret")).then(|| shorten(&text))
 }
@@ -119,7 +125,13 @@ fn hide_values(text: &str, values: &[String]) -> String {
 
 /// Hides the `values` and all credentials inside one argument, which can be a script or a header.
 fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
-    let text = hide_values(argument, values);
+    if ["-b", "--cookie"].contains(&previous)
+        && argument.contains('=')
+        && !argument.contains(HIDDEN)
+    {
+        return HIDDEN.to_owned();
+    }
+    let text = hide_cookies(&hide_values(argument, values));
     let (mut shown, mut previous) = (Vec::new(), previous);
     for word in text.split(' ') {
         shown.push(hide_credential(previous, word));
@@ -128,6 +140,36 @@ fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
         }
     }
     shown.join(" ")
+}
+
+/// Hides the value of each `Cookie` header, and of curl's `-b` and `--cookie`. It may hold spaces, and so reaches
+/// to the closing quote.
+fn hide_cookies(text: &str) -> String {
+    let markers = ["cookie:", " -b ", " -b", " --cookie ", " --cookie="];
+    let lower = text.to_ascii_lowercase();
+    let found = markers.iter().filter_map(|marker| {
+        // curl's `-B` is another option.
+        let searched = if marker.starts_with(' ') { text } else { lower.as_str() };
+        Some((searched.find(marker)?, *marker))
+    });
+    let Some((position, marker)) = found.min_by_key(|(position, _)| *position) else {
+        return text.to_owned();
+    };
+
+    let is_header = !marker.starts_with(' ');
+    let value = text[position + marker.len()..].trim_start_matches([' ', '"', '\'']);
+    let head = &text[..text.len() - value.len()];
+    let quote = if is_header { &head[..position] } else { head }.chars().next_back();
+    let length = match quote {
+        Some(quote @ ('"' | '\'')) => value.find(quote),
+        // The whole argument is the header.
+        None | Some('=' | 'H') if is_header && !head[..position].contains(' ') => None,
+        Some(_) | None => value.find([' ', '"', '\'']),
+    };
+    let (cookies, rest) = value.split_at(length.unwrap_or(value.len()));
+    // Without `=`, the option names a file, or belongs to another program.
+    let is_cookie = cookies.contains('=') || is_header && !cookies.is_empty();
+    format!("{head}{}{}", if is_cookie { HIDDEN } else { cookies }, hide_cookies(rest))
 }
 
 /// Hides a credential in a word without spaces.
@@ -193,6 +235,12 @@ mod tests {
             ),
             ("curl|-H|'Authorization:|Basic|abc'", "curl|-H|'Authorization:|Basic|***'"),
             ("run|a|--|curl|http://me:pw@web:80/a@b", "run|a|--|curl|http://me:***@web:80/a@b"),
+            ("exec|a|--|curl|-H|Cookie: a=1; b=2|web", "exec|a|--|curl|-H|Cookie: ***|web"),
+            ("exec|a|--|curl|-b|a=1; b=2|--cookie=c=3", "exec|a|--|curl|-b|***|--cookie=***"),
+            (
+                "exec|a|--|sh|-c|curl -H 'cookie: a=1; b=2' -b 'c=3; d=4' -b e=5 web; cut -b 2",
+                "exec|a|--|sh|-c|curl -H 'cookie: ***' -b '***' -b *** web; cut -b 2",
+            ),
             ("annotate|node|n1|a=eyJhb.eyJpc.c2ln,b", "annotate|node|n1|a=***,b"),
         ] {
             let words: Vec<String> = arguments.split('|').map(str::to_owned).collect();

@@ -65,6 +65,9 @@ impl BrowserHost {
             HostEffect::Apply(source) => self.apply_source(&source),
             HostEffect::Save { name, .. } => self.download_current_branch(file_name(&name)),
             HostEffect::ListFolder(name) => self.app.provide(Ok(self.list_folder(&name))),
+            HostEffect::ListForCompletion(name) => {
+                self.app.complete_with(Ok(self.list_folder(&name)))
+            }
             HostEffect::WriteFile { name, bytes, .. } => self.write_shell_file(name, bytes),
             HostEffect::EditFile { name, text, .. } => {
                 self.outputs.push(PageCommand::EditObject {

@@ -10,6 +10,11 @@ impl ProcessTable {
         self.process(pid).is_some_and(|process| process.is_in_background_job)
     }
 
+    /// Whether any process of a background job is alive.
+    pub fn has_background_jobs(&self) -> bool {
+        self.live().any(|process| process.is_in_background_job)
+    }
+
     /// Whether a foreground process of the session is blocked in the builtin `wait`.
     pub fn is_waiting_for_jobs(&self, session: Pid) -> bool {
         self.live().any(|process| {

@@ -328,23 +328,23 @@ crate::texts! {
             en: "{object}: at least {count} more replicas would fit.",
         },
         SomeSeeds {
-            tr: "{seeds} denemeden {count:possessive} böyle sonuçlanıyor. ¦ seeds=1: Tek deneme böyle sonuçlanıyor.",
+            tr: "{seeds} koşudan {count:possessive} böyle sonuçlanıyor. ¦ seeds=1: Tek koşu böyle sonuçlanıyor.",
             en: "This happens with {count} of {seeds} seeds.",
         },
         OutageRange {
-            tr: "{seeds} denemede, düzelen en uzun kesinti {least} ile {most} arasında sürüyor.",
+            tr: "{seeds} koşuda, düzelen en uzun kesinti {least} ile {most} arasında sürüyor.",
             en: "Over {seeds} seeds, the longest outage that ends takes {least} to {most}.",
         },
         DurationRange {
-            tr: "{seeds} denemede süre {least} ile {most} arasında.",
+            tr: "{seeds} koşuda süre {least} ile {most} arasında.",
             en: "Over {seeds} seeds, it takes {least} to {most}.",
         },
         LostRange {
-            tr: "{seeds} denemede {least} ile {most} arasında istek kayboluyor.",
+            tr: "{seeds} koşuda {least} ile {most} arasında istek kayboluyor.",
             en: "Over {seeds} seeds, {least} to {most} requests are lost.",
         },
         NodesRange {
-            tr: "{seeds} denemede {least} ile {most} arasında düğüm çıkarılabiliyor.",
+            tr: "{seeds} koşuda {least} ile {most} arasında düğüm çıkarılabiliyor.",
             en: "Over {seeds} seeds, {least} to {most} nodes can go.",
         },
     }

@@ -225,7 +225,7 @@ crate::texts! {
         Cause { tr: "nedeni", en: "cause" },
         Change { tr: "çözüm", en: "what helps" },
         NotSimulated { tr: "benzetilmeyen", en: "not simulated" },
-        Randomness { tr: "denemeler", en: "seeds" },
+        Randomness { tr: "koşular", en: "seeds" },
         Note { tr: "not", en: "note" },
         Workload { tr: "iş yükü", en: "workload" },
         WhatHappens { tr: "ne olur", en: "what happens" },
@@ -272,13 +272,13 @@ crate::texts! {
             en: "The components have the default settings of Kubernetes {version}.",
         },
         Changed { tr: "Değiştirilenler: {names}.", en: "Changed: {names}." },
-        OneSeed { tr: "Tek bir deneme yapıldı.", en: "One seed was run." },
+        OneSeed { tr: "Tek bir koşu yapıldı.", en: "One seed was run." },
         Seeds {
-            tr: "{count} deneme yapıldı; en kötü sonuç gösteriliyor.",
+            tr: "{count} koşu yapıldı; en kötü sonuç gösteriliyor.",
             en: "{count} seeds were run; the worst result is shown.",
         },
         SeedsUpTo {
-            tr: "Her soru için {least} ile {most} arasında deneme yapıldı; en kötü sonuç gösteriliyor.",
+            tr: "Her soru için {least} ile {most} arasında koşu yapıldı; en kötü sonuç gösteriliyor.",
             en: "Each question was run with {least} to {most} seeds; the worst result is shown.",
         },
         NodesStayAway {

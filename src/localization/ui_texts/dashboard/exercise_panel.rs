@@ -30,10 +30,10 @@ crate::texts! {
         InCase { tr: "“{case}” adlı ek koşuda", en: "in the further run “{case}”" },
         MistakeNote { tr: "Not: {note}", en: "Note: {note}" },
         SeedsRun { tr: "farklı tohumlarla deneniyor: {played}/{all} bitti, {passed} geçti …", en: "seeds: {played}/{all} run, {passed} passed …" },
-        SeedsAll { tr: "{all} denemenin {passed:part} geçti ¦ passed=0: {all} denemenin hiçbiri geçmedi", en: "passed: {passed}/{all} seed(s)" },
-        SeedsNone { tr: "dosya bu hâliyle {all} denemenin hiçbirinde geçmiyor", en: "as it stands, the file passes in none of {all} runs (seeds)" },
-        SeedsSome { tr: "{all} denemenin {passed:possessive} geçti: sonuç şansa bağlı", en: "it passes on {passed} of {all} seed(s): the result is flaky" },
-        SeedsFirst { tr: "ilk koşuda geçmedi, öteki {all} denemenin hepsinde geçti: sonuç şansa bağlı", en: "only the first seed fails (all {all} others passed): the result is flaky" },
+        SeedsAll { tr: "{all} koşunun {passed:part} geçti ¦ passed=0: {all} koşunun hiçbiri geçmedi", en: "passed: {passed}/{all} seed(s)" },
+        SeedsNone { tr: "dosya bu hâliyle {all} koşunun hiçbirinde geçmiyor", en: "as it stands, the file passes in none of {all} runs (seeds)" },
+        SeedsSome { tr: "{all} koşunun {passed:possessive} geçti: sonuç şansa bağlı", en: "it passes on {passed} of {all} seed(s): the result is flaky" },
+        SeedsFirst { tr: "ilk koşuda geçmedi, öteki {all} koşunun hepsinde geçti: sonuç şansa bağlı", en: "only the first seed fails (all {all} others passed): the result is flaky" },
         SeedBroken { tr: "{seed} numaralı tohumla geçmedi; şansa bağlı olmayan bir çözüm arayın", en: "it breaks on seed {seed}; look for a solution that needs no luck" },
         Done { tr: "Bitti. {key_solution} çözümü, {key_exercises} bütün alıştırmaları gösterir.", en: "Done. {key_solution} shows our solution, {key_exercises} all exercises." },
         WhyItWorked { tr: "Neden böyle oldu?", en: "Why did it work?" },
@@ -95,7 +95,7 @@ crate::texts! {
         AllAnswered { tr: "Bütün soruları yanıtladınız. Kısayollar için önce Esc'ye basın.", en: "All questions are answered. Press Esc to use the shortcut keys." },
         BarKeys { tr: "kısayollar (ipucu, çıkış)", en: "shortcuts (hint, quit)" },
         SeedsExplained {
-            tr: "Her deneme aynı senaryoyu başka bir tohumla (seed), yani başka rastlantılarla oynatır.",
+            tr: "Her koşu aynı senaryoyu başka bir tohumla (seed), yani başka rastlantılarla oynatır.",
             en: "Each seed is a run of the same scenario with other random events.",
         },
         ViHelp {
@@ -119,7 +119,7 @@ crate::texts! {
         NoRunNow { tr: "Önce dosyanızı düzeltin ve yanıtlarınızı tamamlayın.", en: "First your file must be readable and your answers complete." },
         SeedsWait { tr: "Öteki tohumlar henüz denenmedi; biraz sonra yeniden deneyin.", en: "The other seeds have not been run yet; try again in a moment." },
         OneSeed { tr: "Bu sorular tek bir koşuyla ilgilidir; karşılaştırılacak başka tohum yok.", en: "These questions are about one run; there is no other seed to compare with." },
-        NoPassing { tr: "Karşılaştırılacak koşu yok: hiçbir deneme geçmedi.", en: "There is nothing to compare with: no seed passed." },
+        NoPassing { tr: "Karşılaştırılacak koşu yok: hiçbiri geçmedi.", en: "There is nothing to compare with: no seed passed." },
         SeedBranch { tr: "tohum {seed}", en: "seed {seed}" },
         Mark { tr: "tutmadı: {name}", en: "failed: {name}" },
         // No longer shown, but public since release 0.1.0.

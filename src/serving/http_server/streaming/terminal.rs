@@ -119,7 +119,7 @@ impl Terminal {
             "\n" if is_after_return => {}
             "\r" | "\n" => {
                 let line = format!("{before}{after}\n");
-                self.editor.add_to_history(&line);
+                self.editor.history.add(&line);
                 return Some(TerminalInput::Line(line));
             }
             "\x04" if self.editor.is_empty() => return Some(TerminalInput::EndOfFile),
@@ -186,6 +186,8 @@ fn decode_key(key: &str) -> EditKey {
         "\x1b[B" | "\x1bOB" => EditKey::Down,
         _ => match (key.chars().next(), key.as_bytes()) {
             (Some(first), _) if first == '\t' || !first.is_control() => EditKey::Insert(first),
+            // This terminal does not draw a search, and Ctrl-Y would get around the limit on a line's length.
+            (Some('\x12' | '\x19'), _) => EditKey::Other,
             (_, &[code @ 1..=26]) => EditKey::Ctrl(char::from(b'a' + code - 1)),
             _ => EditKey::Other,
         },

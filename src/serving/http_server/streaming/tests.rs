@@ -55,7 +55,7 @@ fn keys_edit_a_line_even_if_they_arrive_byte_by_byte() {
         ("\x1b[A\x1b[A\x1b[A\x1b[Bb\r", "echo ab"),
         ("x\x15one two \x17\x01\x1b[3~\x1b[15~\n", "ne "),
         ("a b c\x1bb\x1bb\x0b\r", "a "),
-        ("ç  ş\x01\x1bfx\x02\x02\x04\r", "ç xş"),
+        ("ç  ş\x01\x1bfx\x02\x02\x04\r", "x  ş"),
         ("draft\x10\x0e\r", "draft"),
     ] {
         editor.is_reading = true;

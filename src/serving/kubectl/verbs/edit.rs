@@ -168,12 +168,30 @@ fn save_documents(
         let identity = |o: &Value| {
             [o.str_at("apiVersion"), o.str_at("kind"), o.namespace(), o.name()].map(str::to_owned)
         };
+        let object = &with_original_namespace(object, items);
         match items.iter().find(|item| identity(&item.object) == identity(object)) {
             Some(item) => save_edit(cx, &printer, item, object),
             None => fail("At least one of apiVersion, kind and name was changed"),
         }
     })?;
     aggregate_errors(errors)
+}
+
+/// Gives an object whose `namespace` line was removed the namespace of its original, which kubectl finds by the UID.
+///
+/// Source: kubernetes/kubectl:pkg/cmd/util/editor/editoptions.go `visitToPatch`.
+fn with_original_namespace(edited: &Value, items: &[ResourceInfo]) -> Value {
+    let mut edited = edited.clone();
+    let uid = &edited["metadata"]["uid"];
+    let original = match items {
+        [item] => Some(item),
+        _ => items.iter().find(|item| item.object["metadata"]["uid"] == *uid),
+    };
+    let namespace = original.map_or("", |item| item.object.namespace());
+    if edited.namespace().is_empty() && !namespace.is_empty() && edited["metadata"].is_object() {
+        edited["metadata"]["namespace"] = namespace.into();
+    }
+    edited
 }
 
 fn save_edit(

@@ -96,6 +96,15 @@ impl TerminalScreen {
 
 /// Splits off the control character or escape sequence at the start of `data`.
 fn split_key(data: &str) -> (Option<KeyPress>, &str) {
+    let word_keys = [
+        (["\x1bb", "\x1b[1;5D", "\x1b[1;3D"], Key::Left),
+        (["\x1bf", "\x1b[1;5C", "\x1b[1;3C"], Key::Right),
+    ];
+    for (sequences, key) in word_keys {
+        if let Some(rest) = sequences.iter().find_map(|sequence| data.strip_prefix(sequence)) {
+            return (Some(KeyPress { key, shift: false, ctrl: true }), rest);
+        }
+    }
     if let Some(sequence) = data.strip_prefix("\x1b[").or_else(|| data.strip_prefix("\x1bO")) {
         let end =
             sequence.find(|ch| ('@'..='~').contains(&ch)).map_or(sequence.len(), |last| last + 1);

@@ -191,7 +191,7 @@ crate::texts! {
         Heard { tr: "{node} öldü; Kubernetes sessizliği fark etti.", en: "{node} is dead. Kubernetes noticed its silence." },
         DeadNotReady { tr: "{node} öldü; zaten hazır sayılmıyordu.", en: "{node} is dead; it was already not ready." },
         Off { tr: "{node} kapalı.", en: "{node} is off." },
-        HeardMore { tr: "{node} üzerindeki {count} pod tahliye edilmiş değil.", en: "{count} pod(s) on {node} (has|have) not been evicted." },
+        HeardMore { tr: "{node} üzerindeki {count} pod henüz tahliye edilmedi.", en: "{count} pod(s) on {node} (has|have) not been evicted." },
         HeardTerminating { tr: "{node} üzerindeki {count} pod Terminating durumunda.", en: "{count} pod(s) on {node} (is|are) Terminating." },
         ReadyInCluster { tr: "Kümede istenen pod: {wanted}; hazır olan: {ready}.", en: "In the cluster, {ready} of {wanted} wanted pod(s) (is|are) ready." },
         HeardStays {

@@ -372,7 +372,8 @@ impl Exercises {
         journal.running_since = kubectl.has_running_command().then_some(started);
         let has_waited =
             journal.running_since.is_none() && session.now() >= started + RECORDED_WAIT;
-        if has_slept || has_waited || session.timeline().actions().len() > journal.recorded {
+        let has_written = session.timeline().actions().is_save_due(journal.recorded, session.now());
+        if has_slept || has_waited || has_written {
             self.record_incident(ui, false);
         }
     }
@@ -385,7 +386,7 @@ impl Exercises {
         };
         let (journal, actions) = (&mut exercise_session.journal, session.timeline().actions());
         let (command, new) =
-            (std::mem::take(&mut journal.command), actions.iter().skip(journal.recorded));
+            (std::mem::take(&mut journal.command), actions.iter_from(journal.recorded));
         journal.text = incident_journal::append_requests(
             &journal.text,
             &command,

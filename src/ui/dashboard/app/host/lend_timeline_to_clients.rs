@@ -85,8 +85,9 @@ impl OpenScenario {
         let has_grown = timeline.actions().len() != count;
         let is_replaced = |(_, copy): &mut (usize, Timeline)| {
             // If any action was dropped, the action at the last index differs.
-            let differs =
-                |last| copy.actions().iter().nth(last) != timeline.actions().iter().nth(last);
+            let differs = |last| {
+                copy.actions().iter_from(last).next() != timeline.actions().iter_from(last).next()
+            };
             is_original && has_grown || count.checked_sub(1).is_some_and(differs)
         };
         let replaced =

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
-use crate::runner::{RunOptions, SeekTarget, Timeline};
+use crate::runner::{END_MARGIN, RunOptions, SeekTarget, Timeline};
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
 use crate::ui_texts::Key as _;
@@ -18,8 +18,6 @@ use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::app::{App, HostEffect};
 
-/// A served run is extended when it gets this close to its end, so that a write can still complete.
-const END_MARGIN: Span = Span::secs(1);
 const MIN_EXTENSION: Span = Span::mins(10);
 /// The latest end time of a served run. It is limited because the dashboard keeps all observations in memory.
 const MAX_END_TIME: SimTime = SimTime::from_secs(4 * 3600);
@@ -165,9 +163,8 @@ impl App {
 
     fn notify_last_action(&mut self) {
         let lang = self.ui.display.lang;
-        let last =
-            self.ui.session.as_ref().and_then(|session| session.timeline().actions().iter().last());
-        let Some((_, last)) = last else { return };
+        let last = self.ui.session.as_ref().and_then(|session| session.timeline().actions().last());
+        let Some(last) = last else { return };
         let action = last.action.title(lang);
         self.tell(Role::Act, KubectlPromptText::ClientAction.fill(lang, &[("what", action)]));
     }
@@ -176,7 +173,19 @@ impl App {
 impl OpenScenario {
     /// Whether the run is extended when it reaches its end.
     pub(in crate::app) fn can_extend(&self) -> bool {
-        self.is_served && !self.is_large_cluster() && self.timeline().end() < MAX_END_TIME
+        self.is_served && self.has_room_to_extend()
+    }
+
+    pub(in crate::app) fn has_room_to_extend(&self) -> bool {
+        !self.is_large_cluster() && self.timeline().end() < MAX_END_TIME
+    }
+
+    /// Like [`Self::extend_run`], also for a run that is not served.
+    pub(in crate::app) fn extend_for_write(&mut self, name: &str) -> bool {
+        let was_served = std::mem::replace(&mut self.is_served, true);
+        let is_extended = self.extend_run(name);
+        self.is_served = was_served;
+        is_extended
     }
 
     /// Doubles the length of a run that is about to end, by replaying it with its user actions. An original
@@ -223,7 +232,7 @@ impl OpenScenario {
 fn catch_up(extended: &mut Timeline, timeline: &Timeline, steps: u64) -> bool {
     let start = extended.cursor().step;
     // Preserve the order, because an in-flight write is identified by its action's index.
-    for (at, action) in timeline.actions().iter().skip(extended.actions().len()) {
+    for (at, action) in timeline.actions().iter_from(extended.actions().len()) {
         let before = SeekTarget::Time(at.saturating_sub(Span::nanos(1)));
         if extended.cursor().step.abs_diff(start) > steps || !extended.go_on(before, steps) {
             return false;

@@ -11,6 +11,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::{capitalize_sentence, figure_models};
 use crate::kernel::{SimTime, Span};
 use crate::narration::client_names::with_declared_client_name;
+use crate::prompt_shell::last_job_turn;
 use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::Action;
@@ -134,7 +135,10 @@ impl App {
     /// Moves the clock toward `to` by one batch of steps, and lets the shell run.
     pub fn advance_to(&mut self, to: SimTime) {
         let Some(session) = &mut self.ui.session else { return };
-        let (to, steps) = (to.min(session.timeline().end()), session.batch_size());
+        let (mut to, steps) = (to.min(session.timeline().end()), session.batch_size());
+        if session.has_background_write && last_job_turn(to) > session.now() {
+            to = last_job_turn(to);
+        }
         session.timeline_mut().go_on(SeekTarget::Time(to), steps);
         self.poll_kubectl();
     }
@@ -159,18 +163,13 @@ impl App {
         session
             .timeline()
             .actions()
-            .iter()
-            .skip(count)
+            .iter_from(count)
             .any(|(_, step)| !is_etcdctl_read(&step.action))
     }
 
     /// Extends a run that is about to end. Returns whether it was extended.
     pub fn extend_run(&mut self) -> bool {
-        let Some(session) = &mut self.ui.session else { return false };
-        let was_served = std::mem::replace(&mut session.is_served, true);
-        let is_extended = session.extend_run("");
-        session.is_served = was_served;
-        is_extended
+        self.ui.session.as_mut().is_some_and(|session| session.extend_for_write(""))
     }
 
     /// Replaces the user's actions with `steps`. Each is a virtual time in nanoseconds and the text of a

@@ -61,7 +61,7 @@ impl App {
         let (Some(_), Some(session)) = (shell, &mut self.ui.session) else { return false };
         session.stop();
         self.kubectl.stop_command();
-        self.kubectl.shell.iter_mut().for_each(Workstation::finish_background_writes);
+        self.kubectl.shell.iter_mut().for_each(Workstation::end_background_jobs);
         true
     }
 

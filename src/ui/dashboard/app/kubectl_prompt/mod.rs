@@ -9,7 +9,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Console, KeyHint, floor_to_tenth, format_tenths_clock};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format::compact_timestamp;
-use crate::prompt_shell::{HostFiles, LineEditor, Status, Workstation};
+use crate::prompt_shell::{HostEffect, HostFiles, LineEditor, Status, Workstation};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
@@ -36,6 +36,11 @@ const COMMANDS_WHILE_WAITING: [Command; 8] = [
     Command::PreviousFact,
     Command::Palette,
 ];
+
+/// The text of the input line as it is shown. A recalled command may have several lines.
+fn one_row(text: &str) -> String {
+    escape_unprintable(text).replace('\t', " ").replace('\n', "↵")
+}
 
 /// The prompt's state. Its history persists across scenarios and exercises.
 #[derive(Debug, Default)]
@@ -119,6 +124,11 @@ impl KubectlPrompt {
         format!("{}{}", self.editor.before, self.editor.after)
     }
 
+    /// Whether Ctrl-R is searching the history, which takes keys that are otherwise shortcuts.
+    pub(super) fn is_searching(&self) -> bool {
+        self.editor.is_searching()
+    }
+
     pub(super) fn clear_line(&mut self) {
         self.editor.take_line();
     }
@@ -177,13 +187,19 @@ impl KubectlPrompt {
     }
 
     pub(super) fn queue_line(&mut self, line: &str) {
-        self.queued.push_back(line.to_owned());
+        self.queued.extend(line.split('\n').map(str::to_owned));
     }
 
     /// Takes the next queued line if the shell is ready for it, and adds it to the history.
     pub(super) fn next_line(&mut self, ui: &UiState) -> Option<String> {
         ui.client_position().filter(|_| !self.has_running_command())?;
-        self.queued.pop_front().inspect(|line| self.editor.add_to_history(line))
+        let line = self.queued.pop_front()?;
+        if self.shell.as_ref().is_some_and(Workstation::is_continuing_command) {
+            self.editor.history.continue_last(&line);
+        } else {
+            self.editor.history.add(&line);
+        }
+        Some(line)
     }
 
     pub(super) fn enter_line(&mut self, line: &str) {
@@ -239,6 +255,10 @@ impl KubectlPrompt {
         press: KeyPress,
         height: usize,
     ) -> Option<Command> {
+        if press.key == Key::Esc && self.editor.is_searching() {
+            self.editor.end_search();
+            return None;
+        }
         let is_interrupt = press.key == Key::Esc || press.plain() == KeyPress::ctrl('c');
         let (is_waiting, is_empty) = (self.has_running_command(), self.editor.is_empty());
         let page = isize::try_from(height.saturating_sub(1).max(1)).unwrap_or(1);
@@ -263,7 +283,7 @@ impl KubectlPrompt {
         } else if press.plain() == KeyPress::ctrl('d') && is_empty && !is_waiting {
             self.shell.iter_mut().for_each(Workstation::end_input);
         } else if press.key == Key::Enter && (!is_empty || self.is_reading()) {
-            self.queued.push_back(self.editor.take_line());
+            self.queued.extend(self.editor.take_lines());
         } else if is_interrupt && is_empty {
             self.close();
         } else if is_interrupt {
@@ -292,9 +312,19 @@ impl KubectlPrompt {
         self.output.scroll(rows);
     }
 
-    fn complete_word(&mut self, ui: &UiState) {
+    fn complete_word(&mut self, ui: &mut UiState) {
+        self.editor.end_search();
         let (Some(session), Some(shell)) = (&ui.session, &self.shell) else { return };
-        if let Some(list) = shell.complete(&mut self.editor.before, session.timeline().run()) {
+        match shell.folder_to_complete(&self.editor.before, session.timeline().run()) {
+            Some(folder) => ui.effects.push(HostEffect::ListForCompletion(folder)),
+            None => self.complete_with(ui, Ok(Vec::new())),
+        }
+    }
+
+    fn complete_with(&mut self, ui: &UiState, listing: HostFiles) {
+        let (Some(session), Some(shell)) = (&ui.session, &self.shell) else { return };
+        let run = session.timeline().run();
+        if let Some(list) = shell.complete(&mut self.editor.before, listing, run) {
             self.output.begin_command();
             self.output.print_line(Role::Faint, &list);
         }
@@ -329,7 +359,6 @@ impl KubectlPrompt {
             [("at", at), ("state", state.text(lang).trim_end_matches([' ', '·']).to_owned())];
         let mut title = KubectlPromptText::Title.fill(lang, &args);
         let KubectlPrompt { editor, output, shell, .. } = &*self;
-        let printable = |text: &str| escape_unprintable(text).replace('\t', " ");
         if output.rows_below() > 0 {
             let below = KubectlPromptText::Scrolled
                 .fill(lang, &[("count", output.rows_below().to_string())]);
@@ -341,9 +370,11 @@ impl KubectlPrompt {
             hidden_rows: (rows_above, output.rows_below()),
             rows,
             latest: output.latest_command_lines(),
-            label: printable(shell.as_ref().and_then(Workstation::prompt).unwrap_or("$ ")),
+            label: one_row(
+                &editor.label(shell.as_ref().and_then(Workstation::prompt).unwrap_or("$ ")),
+            ),
             is_reading: self.is_reading(),
-            input: (printable(&editor.before), printable(&editor.after)),
+            input: (one_row(&editor.before), one_row(&editor.after)),
             placeholder: placeholder
                 .filter(|_| editor.is_empty() && !self.is_reading())
                 .unwrap_or_default(),

@@ -26,7 +26,7 @@ impl KubectlPrompt {
             self.follow_rewind(ui);
             self.postpone_jump_to_end(ui);
             has_changed |= self.poll_shell(ui);
-            if self.resume_jump_to_end(ui) {
+            if self.extend_run(ui) || self.resume_jump_to_end(ui) {
                 has_changed = true;
                 continue;
             }
@@ -80,10 +80,30 @@ impl KubectlPrompt {
         self.is_jump_postponed = false;
     }
 
+    /// Gives the run a later end if a command waits for one. Returns whether it did.
+    fn extend_run(&mut self, ui: &mut UiState) -> bool {
+        let (Some(shell), Some(session)) = (&mut self.shell, &mut ui.session) else { return false };
+        if !shell.take_extension_request() {
+            return false;
+        }
+        let branch = session.current;
+        let line = shell.masked_line(session.timeline().run());
+        if !session.extend_for_write(&line.chars().take(BRANCH_NAME_CHARS).collect::<String>()) {
+            return false;
+        }
+        if session.current != branch && !(session.is_scratch && session.is_reading) {
+            let args = [("number", (session.current + 1).to_string())];
+            self.print(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
+        }
+        true
+    }
+
     fn poll_shell(&mut self, ui: &mut UiState) -> bool {
         let shell = self.shell.as_mut().filter(|shell| !shell.is_idle());
         let (Some(shell), Some(session)) = (shell, &mut ui.session) else { return false };
         let name: String = self.command_line.chars().take(BRANCH_NAME_CHARS).collect();
+        // An exercise is graded up to its own end.
+        shell.can_extend_run = self.exercise_id.is_none() && session.has_room_to_extend();
         let changes = session.with_timeline_mut(&name, |timeline| {
             shell.poll(timeline);
             // The first write discards all later actions, so there is at most one branch.
@@ -96,7 +116,7 @@ impl KubectlPrompt {
         }
         let branch = &mut session.branches[session.current];
         if changes.has_branched
-            && let Some((_, last)) = branch.timeline.actions().iter().last()
+            && let Some(last) = branch.timeline.actions().last()
             && let Some(command) = last.action.typed_command()
         {
             // The typed line may hold a secret, which the journaled text hides.

@@ -4,10 +4,32 @@
 use crate::dashboard::app::App;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::page_model::Role;
-use crate::prompt_shell::{Status, Workstation};
-use crate::ui_texts::escaping::escape_unprintable;
+use crate::prompt_shell::{HostFiles, Status, Workstation};
 
+use super::one_row;
 use super::scrollback::Scrollback;
+
+impl App {
+    /// The commands that were entered at the prompt, oldest first. A command may have several lines.
+    pub fn prompt_history(&self) -> &[String] {
+        self.kubectl.editor.history.entries()
+    }
+
+    /// Replaces the prompt's history with that of an earlier program.
+    pub fn restore_prompt_history(&mut self, entries: Vec<String>) {
+        self.kubectl.editor.history.restore(entries);
+    }
+
+    /// The entries of the history that were added or continued since the last call.
+    pub fn take_new_history(&mut self) -> Vec<String> {
+        self.kubectl.editor.history.take_new()
+    }
+
+    /// Completes the word at the cursor with the names that `HostEffect::ListForCompletion` has asked for.
+    pub fn complete_with(&mut self, listing: HostFiles) {
+        self.kubectl.complete_with(&self.ui, listing);
+    }
+}
 
 #[doc(hidden)]
 impl App {
@@ -63,8 +85,7 @@ impl App {
         let shell = self.kubectl.shell.as_ref().filter(|_| self.ui.session.is_some());
         let label = shell.and_then(Workstation::prompt).unwrap_or_default();
         let editor = &self.kubectl.editor;
-        [&format!("{label}{}", editor.before), &editor.after]
-            .map(|text| escape_unprintable(text).replace(['\t', '\n'], " "))
+        [one_row(&(editor.label(label) + &editor.before)), one_row(&editor.after)]
     }
 
     /// Starts a new shell, without files or output.
@@ -85,7 +106,7 @@ impl App {
     pub fn restore_prompt_line(&mut self, role: Role, line: &str) {
         self.kubectl.print(role, &format!("{line}\n"));
         if let Some(command) = line.strip_prefix("$ ").filter(|_| role == Role::Strong) {
-            self.kubectl.editor.add_to_history(command);
+            self.kubectl.editor.history.add(command);
             self.skip_suggestion(command);
         }
     }

@@ -124,6 +124,9 @@ impl LessonNavigator {
         let state = &mut guide.kubectl_step;
         state.has_typed |= !typed.is_empty();
         match (press.key, suggested) {
+            _ if cx.kubectl.is_searching() && press.key != Key::Enter => {
+                return KeyOutcome::Ignored;
+            }
             _ if cx.kubectl.is_reading() => return KeyOutcome::Ignored,
             (Key::Enter, _) if is_waiting && state.enter_stops => {
                 cx.kubectl.stop_command();

@@ -386,6 +386,9 @@ impl App {
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         session.stop();
         let (at, source) = (session.now(), action.words.clone());
+        if !self.exercises.is_open() {
+            session.extend_for_write(&source);
+        }
         self.exercises.offer_to_save_action(&mut self.ui, at, &action);
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         let is_fault = super::action_menu::is_fault(action.action.word());

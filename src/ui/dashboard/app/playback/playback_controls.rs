@@ -7,6 +7,7 @@ use crate::dashboard::notable_facts::notable_facts;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
+use crate::prompt_shell::last_job_turn;
 use crate::runner::SeekTarget;
 use crate::ui_texts::dashboard::general::DashboardText;
 
@@ -153,6 +154,11 @@ impl OpenScenario {
         let virtual_nanos = self.pending_time.as_nanos().saturating_mul(hundredths) / 100;
         self.pending_time = Span::ZERO;
         let mut to = (self.now() + Span::nanos(virtual_nanos)).min(end);
+        if self.has_background_write && to < end {
+            let turn = last_job_turn(to).max(self.now());
+            self.pending_time = Span::nanos(to.since(turn).as_nanos() * 100 / hundredths.max(1));
+            to = turn;
+        }
         if let Some(mark) = self.next_pause_time(to) {
             to = mark;
             self.playing = false;
