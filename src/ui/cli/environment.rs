@@ -1,5 +1,7 @@
 //! The arguments and environment variables of the process, and the language that they select.
 
+use std::path::PathBuf;
+
 use crate::ui_texts::Lang;
 
 /// The command-line arguments, with invalid UTF-8 replaced.
@@ -34,6 +36,20 @@ pub(super) fn explicit_language(args: &[String]) -> Option<Lang> {
 /// The value of an environment variable, unless it is unset or empty.
 pub(super) fn env_var(name: &str) -> Option<String> {
     std::env::var_os(name)?.into_string().ok().filter(|value| !value.is_empty())
+}
+
+/// Prova's directory in the user's data directory, or `None` without a home directory.
+pub(super) fn data_dir() -> Option<PathBuf> {
+    let env_path =
+        |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
+    let home =
+        |subdir: &str| env_path("HOME").filter(|home| home.is_dir()).map(|path| path.join(subdir));
+    let default = || match std::env::consts::OS {
+        "windows" => env_path("APPDATA"),
+        "macos" => home("Library/Application Support"),
+        _ => home(".local/share"),
+    };
+    Some(env_path("XDG_DATA_HOME").or_else(default)?.join("prova"))
 }
 
 #[cfg(test)]

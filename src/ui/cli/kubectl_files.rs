@@ -85,15 +85,10 @@ pub(crate) fn edit_text(text: &str, lang: Lang) -> KubectlFileResult {
 /// Lets `program` edit `text` in a file with this name. The file is in a folder for unsaved text, so what the editor
 /// has saved stays there if it fails, or if the terminal is closed.
 pub(crate) fn edit_with(program: &str, name: &str, text: &str, lang: Lang) -> KubectlFileResult {
-    let folder = UnsavedFolder::create(Path::new(&locate(STATE_DIR)))
-        .map_err(|error| read_error_message(STATE_DIR, &error))?;
-    let path = match folder.write(name, text.as_bytes()) {
-        Ok(path) => std::path::absolute(&path).unwrap_or(path),
-        Err(error) => {
-            folder.remove();
-            return Err(read_error_message(name, &error));
-        }
-    };
+    let (folder, path) =
+        UnsavedFolder::with_file(Path::new(&locate(STATE_DIR)), name, text.as_bytes())
+            .map_err(|error| read_error_message(name, &error))?;
+    let path = std::path::absolute(&path).unwrap_or(path);
 
     let (file, had_terminal) = (path.to_string_lossy(), io::stdin().is_terminal());
     let files = match editor_command::build_editor_command(program, &file).status() {

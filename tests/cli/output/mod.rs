@@ -7,6 +7,8 @@ use std::process::{Child, Command, Output, Stdio};
 use super::{FAILING, MANIFEST, PASSING, process_exit_code, scenario, stderr_text, stdout_text};
 
 mod files;
+mod lasting_sessions;
+mod request_loops;
 mod sharing;
 #[cfg(feature = "book")]
 mod site;

@@ -84,7 +84,7 @@ fn concurrent_dashboards_save_separate_session_files() {
     }
     let folder = dir.join(".prova");
     let sessions: Vec<String> =
-        file_names(&folder).into_iter().filter(|name| name != "lock").collect();
+        file_names(&folder).into_iter().filter(|name| name.ends_with(".ron")).collect();
     assert_eq!(sessions.len(), 2, "{sessions:?}");
     for step in [r#"uncordon("n1")"#, r#"uncordon("n2")"#] {
         assert!(sessions.iter().any(|name| file_contains(&folder, name, step)), "{step}");

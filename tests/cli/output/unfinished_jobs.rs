@@ -98,7 +98,7 @@ fn jump_to_the_end_finishes_the_job_first() {
         &dir,
     );
     assert_eq!(saved_names(&dir, "all.ron"), "abc");
-    assert!(stdout_text(&output).contains("the run has ended"), "{}", stdout_text(&output));
+    assert_eq!(saved_names(&dir, SESSION), "abcz", "{}", stdout_text(&output));
 }
 
 #[test]
@@ -109,12 +109,28 @@ fn going_back_reports_that_it_stopped_the_job() {
 }
 
 #[test]
-fn job_that_outlasts_the_run_is_reported() {
+fn job_that_outlasts_the_run_extends_it() {
     let job = "K\nsleep 59\nfor i in $(seq 30); do kubectl create cm c$i; done &\nesc\n";
-    let run = |keys: &str| {
-        let mut dashboard = command("prova dashboard first-pod", &test_dir("job-outlasts-run"));
-        assert_exits(0, &mut dashboard, &format!("{job}{keys}"))
-    };
-    assert!(stderr_text(&run("q\n")).contains("A background job has not finished"));
-    assert!(stdout_text(&run("end\nq\n")).contains("The run ended before a background job"));
+    for keys in ["q\n", "end\nq\n"] {
+        let dir = test_dir("job-outlasts-run");
+        let mut dashboard = command("prova dashboard first-pod", &dir);
+        let output = assert_exits(0, &mut dashboard, &format!("{job}{keys}"));
+        assert_eq!(stderr_text(&output), "", "{keys}");
+        assert!(read(&dir, SESSION).contains("create cm c30"), "{keys}");
+    }
+}
+
+#[test]
+fn sleeping_job_gets_two_minutes_and_any_job_that_is_cut_short_is_reported() {
+    for (job, is_done, is_reported) in [
+        ("(sleep 100; echo done)", true, false),
+        ("(sleep 130; echo done)", false, true),
+        ("(kubectl get pods -w; echo done)", false, true),
+        ("kubectl proxy", false, false),
+    ] {
+        let mut shell = command("prova shell", &test_dir("job-at-end-of-script"));
+        let output = assert_exits(0, &mut shell, &format!("{job} &\n"));
+        assert_eq!(stdout_text(&output).contains("done"), is_done, "{job}");
+        assert_eq!(stderr_text(&output).contains("has not finished"), is_reported, "{job}");
+    }
 }

@@ -3,7 +3,7 @@
 
 use clap::ArgMatches;
 
-use crate::dashboard::app::App;
+use crate::dashboard::app::{App, HostEffect};
 use crate::dashboard::key_press::{Key, parse_key_sequence};
 use crate::dashboard::plain_text_renderer::numbered_sentences;
 use crate::dashboard::screen_export::{
@@ -153,6 +153,13 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
             app.press(press);
             if press.key == Key::Enter {
                 app.settle_lesson_prompt();
+            } else if press.key == Key::Tab && app.is_at_prompt() {
+                // A frame reads no folder, so Tab completes only the session's files.
+                let is_listing =
+                    |effect: &HostEffect| matches!(effect, HostEffect::ListForCompletion(_));
+                if app.effects().iter().any(is_listing) {
+                    app.complete_with(Ok(Vec::new()));
+                }
             }
             settle(&mut app);
         }

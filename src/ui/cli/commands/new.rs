@@ -23,9 +23,9 @@ use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::{built_in_path, check_extension, not_found_error};
-use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::{atomic_write, private_files};
 use crate::cli::run_setup::load_inputs;
 use crate::cli::scenario_paths::{expand_home, relocate};
 use crate::cli::shared_options;
@@ -86,7 +86,10 @@ fn create_scenario(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit
     } else {
         (template(lang).to_owned(), OrderedMap::new())
     };
-    let manifests = write_scenario_and_manifests(file, &text, &siblings, screen)?;
+    // A session may hold Secrets.
+    let create =
+        if session.is_some() { private_files::create } else { atomic_write::create_new_file };
+    let manifests = write_scenario_and_manifests(file, &text, &siblings, create, screen)?;
     for name in std::iter::once(file).chain(manifests.iter().map(String::as_str)) {
         screen.write_line(&CliMessage::Wrote.fill(lang, &[("file", name)]));
     }
@@ -108,6 +111,7 @@ fn write_scenario_and_manifests(
     file: &str,
     text: &str,
     siblings: &OrderedMap<String, String>,
+    create: fn(&Path, &[u8]) -> std::io::Result<()>,
     screen: &mut CliScreen,
 ) -> Result<Vec<String>, CliExit> {
     let lang = screen.lang;
@@ -120,7 +124,7 @@ fn write_scenario_and_manifests(
         folders.filter(|folder| !atomic_write::is_path_taken(folder)).collect();
     let mut created_files = Vec::new();
     for (name, text) in &files {
-        match session_files::create_session_file(Path::new(name), text.as_bytes()) {
+        match create(Path::new(name), text.as_bytes()) {
             Ok(()) => created_files.push(name.clone()),
             Err(error) if error.kind() == ErrorKind::AlreadyExists && name == file => {
                 let text = CliMessage::FileThere.fill(lang, &[("file", file)]);

@@ -15,14 +15,12 @@ use crate::ui_texts::{Key as _, Lang};
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::scenario_paths::expand_home;
 use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
 use crate::cli::serving::save_as_scenario::{ServedSession, newest_session};
-use crate::cli::serving::save_elsewhere::save_elsewhere;
 use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shutdown_signals::catch_signals;
 use crate::cli::serving::{TimelineServer, kubeconfig_location};
@@ -75,14 +73,15 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         lang,
     )
     .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
-    let resumed =
-        matches.get_flag("resume").then(|| session_to_resume(matches, screen)).transpose()?;
+    let resumed = session_to_resume(matches, ServeCommandText::NoSession.text(lang), screen)?;
     let files =
         resumed.clone().map_or_else(|| shared_options::input_paths(matches), |file| vec![file]);
     let (prepared, mut timeline) = boot_served_cluster::load_timeline(&files, matches, screen)?;
     let session = ServedSession::new(&prepared);
     let save = shared_options::string_value(matches, "save").map(|name| expand_home(&name));
-    let recorder = create_recorder(&session, &timeline, save, resumed.as_deref(), screen)?;
+    let mut recorder =
+        SessionRecorder::create(&session, &timeline, save, resumed.as_deref(), screen)?;
+    recorder.iter_mut().for_each(SessionRecorder::remember_name);
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
     if let Some(file) = resumed {
         let args =
@@ -123,42 +122,23 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     Ok(exit)
 }
 
+/// The file that `--resume` continues, if that option is given. `none_found` is the error for a folder without one.
 pub(super) fn session_to_resume(
     matches: &ArgMatches,
+    none_found: &str,
     screen: &mut CliScreen,
-) -> Result<String, CliExit> {
+) -> Result<Option<String>, CliExit> {
+    if !matches.get_flag("resume") {
+        return Ok(None);
+    }
     let found = match shared_options::input_paths(matches).as_slice() {
-        [] => newest_session().ok_or((ServeCommandText::NoSession, CliExit::Io)),
+        [] => newest_session().ok_or((none_found, CliExit::Io)),
         [file] if classify_manifest_name(file) != Some(true) && !Path::new(file).is_dir() => {
             Ok(file.clone())
         }
-        _ => Err((ServeCommandText::ResumeUsage, CliExit::Usage)),
+        _ => Err((ServeCommandText::ResumeUsage.text(screen.lang), CliExit::Usage)),
     };
-    found.map_err(|(text, exit)| report_failure(screen, text.text(screen.lang), exit))
-}
-
-/// If the session cannot be saved and no file was requested, prints a message and returns `None`.
-fn create_recorder(
-    session: &ServedSession,
-    timeline: &Timeline,
-    save: Option<String>,
-    resumed: Option<&str>,
-    screen: &mut CliScreen,
-) -> Result<Option<SessionRecorder>, CliExit> {
-    let resolve = |name: &str| atomic_write::resolve_symlinks(Path::new(name));
-    let continues_file = save
-        .as_deref()
-        .zip(resumed)
-        .is_some_and(|(save, resumed)| resolve(save) == resolve(resumed));
-    let name = save.clone().filter(|_| !continues_file).unwrap_or_else(|| session.unused_name());
-    match session.check_can_save(timeline, &name, screen.lang) {
-        Ok(()) => Ok(Some(SessionRecorder::new(save, continues_file, screen.lang))),
-        Err(error) if save.is_some() => Err(report_failure(screen, &error, CliExit::Io)),
-        Err(error) => {
-            screen.print_info(&error);
-            Ok(None)
-        }
-    }
+    found.map(Some).map_err(|(text, exit)| report_failure(screen, text, exit))
 }
 
 fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &mut CliScreen) {
@@ -187,15 +167,6 @@ fn save_on_exit(
     timeline: &Timeline,
     screen: &mut CliScreen,
 ) -> CliExit {
-    let lang = screen.lang;
-    let recorder =
-        server.recorder.take().unwrap_or_else(|| SessionRecorder::new(None, false, lang));
-    let session = server.into_session();
-    match recorder.finish(&session, timeline.known()) {
-        Ok(files) => {
-            files.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
-            CliExit::Success
-        }
-        Err(error) => save_elsewhere(&session, timeline, &error, screen),
-    }
+    let recorder = server.recorder.take().unwrap_or_else(|| SessionRecorder::new(screen.lang));
+    recorder.finish(&server.into_session(), timeline, screen).failure.unwrap_or(CliExit::Success)
 }

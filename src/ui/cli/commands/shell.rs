@@ -5,6 +5,7 @@ use std::sync::atomic::AtomicBool;
 
 use clap::ArgMatches;
 
+use crate::cli::number_format::format_timestamp;
 use crate::kernel::Span;
 use crate::prompt_shell::Workstation;
 use crate::ui_texts::serve::ServeCommandText;
@@ -24,8 +25,8 @@ use crate::cli::serving::boot_served_cluster::{
     boot_cluster, load_timeline, report_failure, scenario_args,
 };
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
-use crate::cli::serving::save_as_scenario::ServedSession;
-use crate::cli::serving::save_elsewhere::save_elsewhere;
+use crate::cli::serving::save_as_scenario::{ServedSession, newest_session};
+use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shell_driver::{ShellDriver, exit_with};
 use crate::cli::serving::shutdown_signals::{catch_signals, interruptible_reader};
 use crate::cli::shared_options;
@@ -51,56 +52,91 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
-    let (lang, is_resumed) = (screen.lang, matches.get_flag("resume"));
-    let files = if is_resumed {
-        vec![session_to_resume(matches, screen)?]
-    } else {
-        shared_options::input_paths(matches)
-    };
-    let (prepared, mut timeline) = load_timeline(&files, matches, screen)?;
-    let session = ServedSession::new(&prepared);
-    let save = shared_options::string_value(matches, "save").map(|name| expand_home(&name));
-    if let Some(Err(error)) =
-        save.as_ref().map(|file| session.check_can_save(&timeline, file, lang))
-    {
-        return Err(report_failure(screen, &error, CliExit::Io));
-    }
-    prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
-    let span = |name: &str| matches.get_one::<Span>(name).copied();
-    let start = span("at")
-        .map(|at| time_after(&timeline, at))
-        .or(is_resumed.then_some(prepared.plan.until));
-    boot_cluster(&mut timeline);
-    let booted = timeline.run().now();
-    timeline.seek(start.unwrap_or(booted));
-
+    let lang = screen.lang;
+    let resumed = session_to_resume(matches, ShellText::NoSavedSession.text(lang), screen)?;
     let is_interactive = stdin().is_terminal() && stdout().is_terminal();
-    let mut workstation = Workstation::new(lang, None, is_interactive);
-    workstation.earliest_time = Some(booted.min(timeline.run().now()));
-    let mut shell =
-        ShellDriver { workstation, timeline, session: Some(session), is_input_shared: false };
-    let limit = span("limit").unwrap_or(DEFAULT_TIMEOUT);
-    let mut exit = if is_interactive {
-        screen.print_info(ShellText::Welcome.text(lang));
+    let mut shell = open_shell(matches, resumed.as_deref(), is_interactive, screen)?;
+
+    let limit = matches.get_one::<Span>("limit").copied().unwrap_or(DEFAULT_TIMEOUT);
+    let exit = if is_interactive {
+        greet(&shell, resumed.as_deref(), screen);
         let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
         let code = run_in_terminal(&mut shell, PacingClock::new(speed, false), screen);
         code.map_or_else(
             |error| report_failure(screen, &describe_io_error(&error, lang), CliExit::Io),
             exit_with,
         )
-    } else if save.is_some() {
+    } else if shell.recorder.is_some() {
         let shutdown = catch_signals();
         shell.run_script(&mut interruptible_reader(read_line, &shutdown), limit, &shutdown, screen)
     } else {
         // There is no session to save, so install no signal handler and let a signal end the process.
         shell.run_script(&mut read_line, limit, &AtomicBool::new(false), screen)
     };
-    if let Some(Err(error)) = save.map(|file| shell.save(&file, screen))
-        && let Some(session) = &shell.session
-    {
-        exit = save_elsewhere(session, &shell.timeline, &error, screen);
+
+    let recorded = shell.finish_recording(screen);
+    let mut failure = recorded.as_ref().and_then(|recorded| recorded.failure);
+    if let Some(file) = recorded.and_then(|recorded| recorded.file.or(resumed)) {
+        // Another file has taken the name meanwhile, and a script must not mistake it for the session.
+        if requested_file(matches).is_some_and(|requested| requested != file) {
+            failure = Some(CliExit::Io);
+        }
+        screen.print_info(&ShellText::Continue.fill(lang, &[("file", file)]));
     }
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(shell);
-    Ok(exit)
+    Ok(failure.unwrap_or(exit))
+}
+
+fn requested_file(matches: &ArgMatches) -> Option<String> {
+    shared_options::string_value(matches, "save").map(|name| expand_home(&name))
+}
+
+/// Loads the cluster and moves its clock to the start.
+fn open_shell(
+    matches: &ArgMatches,
+    resumed: Option<&str>,
+    is_interactive: bool,
+    screen: &mut CliScreen,
+) -> Result<ShellDriver, CliExit> {
+    let files =
+        resumed.map_or_else(|| shared_options::input_paths(matches), |file| vec![file.to_owned()]);
+    let (prepared, mut timeline) = load_timeline(&files, matches, screen)?;
+    let session = ServedSession::new(&prepared);
+    let save = requested_file(matches);
+    // A script from a pipe is itself the record of what it does.
+    let is_typed = stdin().is_terminal();
+    let mut recorder = None;
+    if is_typed || save.is_some() {
+        recorder = SessionRecorder::create(&session, &timeline, save, resumed, screen)?;
+    }
+    if is_typed {
+        recorder.iter_mut().for_each(SessionRecorder::remember_name);
+    }
+    prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
+
+    let at = matches.get_one::<Span>("at").map(|at| time_after(&timeline, *at));
+    let start = at.or(resumed.map(|_| prepared.plan.until));
+    boot_cluster(&mut timeline);
+    let booted = timeline.run().now();
+    timeline.seek(start.unwrap_or(booted));
+
+    let mut workstation = Workstation::new(screen.lang, None, is_interactive);
+    workstation.earliest_time = Some(booted.min(timeline.run().now()));
+    if let Some(kubeconfig) = &prepared.plan.kubeconfig {
+        workstation.restore_kubeconfig(kubeconfig);
+    }
+    Ok(ShellDriver { session: Some(session), recorder, ..ShellDriver::new(workstation, timeline) })
+}
+
+/// Says which session this is, so that nobody takes an empty cluster for lost work.
+fn greet(shell: &ShellDriver, resumed: Option<&str>, screen: &mut CliScreen) {
+    let lang = screen.lang;
+    if let Some(file) = resumed {
+        let now = format_timestamp(lang, shell.timeline.run().now());
+        screen.print_info(&ServeCommandText::Resumed.fill(lang, &[("file", file), ("now", &now)]));
+    } else if let Some(file) = newest_session() {
+        screen.print_info(&ShellText::EarlierSession.fill(lang, &[("file", file)]));
+    }
+    screen.print_info(ShellText::Welcome.text(lang));
 }

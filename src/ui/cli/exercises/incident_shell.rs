@@ -4,7 +4,6 @@
 //! writes are appended to the journal, so no other state needs to be stored.
 
 use std::io::{ErrorKind, IsTerminal as _, stdin};
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -28,6 +27,7 @@ use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::set_aside::write_aside;
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
@@ -82,7 +82,7 @@ impl ExerciseCluster {
             .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
         let workstation = Workstation::new(lang, Some(exercise), is_interactive);
-        let shell = ShellDriver { workstation, timeline, session: None, is_input_shared: false };
+        let shell = ShellDriver::new(workstation, timeline);
         Ok(ExerciseCluster {
             exercise: exercise.clone(),
             shell,
@@ -186,7 +186,7 @@ impl ExerciseCluster {
             return Ok(true);
         }
         let (actions, now) = (self.shell.timeline.actions(), self.shell.timeline.run().now());
-        let new = actions.iter().skip(self.recorded);
+        let new = actions.iter_from(self.recorded);
         let text =
             incident_journal::append_requests(&self.journal, command, new, (self.clock, now));
         (self.clock, self.recorded) = (self.clock.max(now), actions.len());
@@ -224,14 +224,7 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
     if is_unchanged(text) {
         return Ok(None);
     }
-    let (mut name, mut number) = (format!("{file}.eski"), 1_u64);
-    loop {
-        match atomic_write::create_new_file(Path::new(&locate(&name)), text.as_bytes()) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            result => return result.map(|()| Some(name)),
-        }
-        name = format!("{file}.eski-{number}");
-    }
+    write_aside(&locate(file), text.as_bytes()).map(Some)
 }
 
 /// Runs one command of the shell, which may leave out `kubectl`.
@@ -325,7 +318,8 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
     screen.print_info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
         server.serve_incident_slice(&mut cluster.shell.timeline, cluster.clock);
-        if cluster.shell.timeline.actions().len() > cluster.recorded
+        let timeline = &cluster.shell.timeline;
+        if timeline.actions().is_save_due(cluster.recorded, timeline.run().now())
             && !cluster.update_journal("", screen)?
         {
             return Err(CliExit::Io);

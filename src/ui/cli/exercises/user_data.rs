@@ -11,7 +11,7 @@ use crate::course::learner_progress::{LearnerProgress, parse};
 use crate::course::progress_recovery::recover_progress;
 use crate::ui_texts::Lang;
 
-use crate::cli::environment::env_var;
+use crate::cli::environment::{data_dir, env_var};
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
 use crate::cli::output::atomic_write;
 use crate::cli::output::newer_format_files::check_progress_version;
@@ -20,20 +20,6 @@ use crate::cli::read_text_file;
 
 const PROGRESS_FILE: &str = "ilerleme.ron";
 const LANGUAGE_FILE: &str = "dil";
-
-/// Prova's directory in the user's data directory, or `None` without a home directory.
-fn data_dir() -> Option<PathBuf> {
-    let env_path =
-        |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let home =
-        |subdir: &str| env_path("HOME").filter(|home| home.is_dir()).map(|path| path.join(subdir));
-    let default = || match std::env::consts::OS {
-        "windows" => env_path("APPDATA"),
-        "macos" => home("Library/Application Support"),
-        _ => home(".local/share"),
-    };
-    Some(env_path("XDG_DATA_HOME").or_else(default)?.join("prova"))
-}
 
 /// Returns the path of a file in the user's data directory. Returns `None` if `PROVA_CLASS` is set, because a
 /// teacher is then working in students' directories.

@@ -36,6 +36,20 @@ pub(crate) fn set_aside(path: &Path) -> io::Result<String> {
     rename_unique(path, &format!("{}{SUFFIX}", path.display()))
 }
 
+/// Writes contents that `file` will not have to the name that [`set_aside`] would give it. Returns that name.
+///
+/// Errors: any I/O error.
+pub(crate) fn write_aside(file: &str, bytes: &[u8]) -> io::Result<String> {
+    let (mut name, mut number) = (format!("{file}{SUFFIX}"), 1_u64);
+    loop {
+        match atomic_write::create_new_file(Path::new(&name), bytes) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+            result => return result.map(|()| name),
+        }
+        name = format!("{file}{SUFFIX}-{number}");
+    }
+}
+
 /// Whether [`set_aside`] gives such names.
 pub(crate) fn is_set_aside_name(name: &str) -> bool {
     let Some((_, rest)) = name.rsplit_once(SUFFIX) else { return false };

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, IsTerminal as _};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::prompt_shell::Workstation;
@@ -28,6 +28,8 @@ pub(crate) struct UnsavedCopies {
     /// The working folder. It is empty, and so the current one, except in tests.
     root: PathBuf,
     folder: Option<UnsavedFolder>,
+    /// The temporary folder for the copies that `folder` cannot take.
+    overflow: Option<UnsavedFolder>,
     /// The prompt's files at the last update, by name.
     current: BTreeMap<String, Contents>,
     /// The copies that belong to no file of the prompt.
@@ -120,7 +122,7 @@ impl UnsavedCopies {
                 print_stderr(&OutputFileText::UnsavedLost.fill(lang, &args));
             }
         }
-        if let Some(folder) = self.folder.take() {
+        for folder in self.folder.take().into_iter().chain(self.overflow.take()) {
             folder.report(lang);
         }
     }
@@ -136,8 +138,8 @@ impl UnsavedCopies {
 
     fn write_copy(&mut self, name: &str, contents: &Contents) {
         if let Some(former) = self.detached.remove(name) {
-            let path = self.folder.as_ref().map(|folder| folder.path().join(name));
-            let is_set_aside = path.is_some_and(|path| set_aside(&path).is_ok());
+            let mut folders = self.folder.iter().chain(&self.overflow);
+            let is_set_aside = folders.any(|folder| set_aside(&folder.path().join(name)).is_ok());
             if !is_set_aside {
                 self.failed.insert(format!("{name}.eski"), former);
             }
@@ -153,21 +155,22 @@ impl UnsavedCopies {
             Some(folder) => folder,
             None => UnsavedFolder::create(&self.root.join(locate(STATE_DIR)))?,
         };
-        self.folder.insert(folder).write(name, contents).map(drop)
+        let folder = self.folder.insert(folder);
+        if folder.write(name, contents).is_ok() {
+            self.overflow.iter().for_each(|overflow| overflow.remove_file(name));
+            return Ok(());
+        }
+
+        let overflow = self.overflow.take().map_or_else(UnsavedFolder::create_temporary, Ok)?;
+        self.overflow.insert(overflow).write(name, contents)?;
+        folder.remove_file(name);
+        Ok(())
     }
 
     fn remove_copy(&mut self, name: &str) {
         self.detached.remove(name);
         self.failed.remove(name);
-        let Some(folder) = &self.folder else { return };
-        if std::fs::remove_file(folder.path().join(name)).is_err() {
-            return;
-        }
-        // A later file may have the name of a directory that is now empty.
-        let parents = Path::new(name).ancestors().skip(1);
-        for parent in parents.filter(|parent| !parent.as_os_str().is_empty()) {
-            let _ = std::fs::remove_dir(folder.path().join(parent));
-        }
+        self.folder.iter().chain(&self.overflow).for_each(|folder| folder.remove_file(name));
     }
 }
 

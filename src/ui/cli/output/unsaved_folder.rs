@@ -1,10 +1,10 @@
 //! A folder for typed text that exists nowhere else: `.prova/unsaved-N`, or one in the system's temporary folder
-//! if the working folder is read-only.
+//! if the working folder is read-only or its disk is full.
 //!
 //! Invariant: the file `unsaved-N.lock` beside a folder exists until the user has been told about the folder, and
 //! is locked while its program runs. A later program therefore finds the text of a terminal that was closed.
 
-use std::fs::{self, DirBuilder, File};
+use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
@@ -12,7 +12,7 @@ use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::output_files::OutputFileText;
 use crate::ui_texts::{Key as _, Lang};
 
-use crate::cli::output::atomic_write;
+use crate::cli::output::{atomic_write, private_files};
 use crate::cli::windows_support::display_path;
 
 const PREFIX: &str = "unsaved-";
@@ -31,14 +31,55 @@ impl UnsavedFolder {
     ///
     /// Errors: neither `state_dir` nor the temporary folder can be written.
     pub(crate) fn create(state_dir: &Path) -> io::Result<UnsavedFolder> {
-        if let Ok(path) = create_numbered_dir(state_dir, PREFIX) {
-            // The text matters more than the reminder, so a missing lock is no error.
-            let lock = File::create_new(path.with_extension(LOCK_EXTENSION)).ok();
-            let _ = lock.as_ref().map(File::lock);
-            return Ok(UnsavedFolder { path, lock });
-        }
+        let Ok(path) = create_numbered_dir(state_dir, PREFIX) else {
+            return UnsavedFolder::create_temporary();
+        };
+        // The text matters more than the reminder, so a missing lock is no error.
+        let lock = File::create_new(path.with_extension(LOCK_EXTENSION)).ok();
+        let _ = lock.as_ref().map(File::lock);
+        let _ = private_files::ignore_in_git(state_dir);
+        Ok(UnsavedFolder { path, lock })
+    }
+
+    /// Creates a folder in the system's temporary folder.
+    ///
+    /// Errors: that folder cannot be written.
+    pub(crate) fn create_temporary() -> io::Result<UnsavedFolder> {
         let path = create_numbered_dir(&std::env::temp_dir(), "prova-unsaved-")?;
         Ok(UnsavedFolder { path, lock: None })
+    }
+
+    /// Creates a folder with a file for an editor, and returns it with the file's path.
+    ///
+    /// Errors: neither `state_dir` nor the temporary folder can be written.
+    pub(crate) fn with_file(
+        state_dir: &Path,
+        name: &str,
+        bytes: &[u8],
+    ) -> io::Result<(UnsavedFolder, PathBuf)> {
+        let fill = |folder: UnsavedFolder| {
+            // A full disk takes an empty file, but not what the editor then saves in it.
+            match folder.write(name, b"\n").and_then(|_| folder.write(name, bytes)) {
+                Ok(path) => Ok((folder, path)),
+                Err(error) => {
+                    folder.remove();
+                    Err(error)
+                }
+            }
+        };
+        fill(UnsavedFolder::create(state_dir)?)
+            .or_else(|_| fill(UnsavedFolder::create_temporary()?))
+    }
+
+    /// Removes a file, and the directories that this leaves empty, because a later file may have such a name.
+    pub(crate) fn remove_file(&self, name: &str) {
+        if fs::remove_file(self.path.join(name)).is_err() {
+            return;
+        }
+        let parents = Path::new(name).ancestors().skip(1);
+        for parent in parents.filter(|parent| !parent.as_os_str().is_empty()) {
+            let _ = fs::remove_dir(self.path.join(parent));
+        }
     }
 
     /// The folders of ended programs that could not tell the user about them.
@@ -49,9 +90,10 @@ impl UnsavedFolder {
             let is_lock = name.to_string_lossy().starts_with(PREFIX)
                 && entry.path().extension().is_some_and(|extension| extension == LOCK_EXTENSION)
                 && entry.file_type().is_ok_and(|kind| kind.is_file());
+            // NFS grants an exclusive lock only on a file that is open for writing.
             if is_lock
                 && !path.is_symlink()
-                && let Ok(lock) = File::open(entry.path())
+                && let Ok(lock) = OpenOptions::new().write(true).open(entry.path())
                 && lock.try_lock().is_ok()
             {
                 folders.push(UnsavedFolder { path, lock: Some(lock) });
@@ -134,7 +176,7 @@ impl UnsavedFolder {
         let _ = fs::remove_dir_all(&self.path);
         let state_dir = self.path.parent().filter(|_| self.lock.is_some()).map(Path::to_owned);
         self.mark_as_reported();
-        let _ = state_dir.map(fs::remove_dir);
+        state_dir.as_deref().into_iter().for_each(private_files::remove_if_unused);
     }
 }
 

@@ -11,7 +11,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use crate::kernel::SimTime;
-use crate::scenario::insert_source_entry::field_span;
+use crate::scenario::insert_source_entry::{field_span, with_field};
 
 /// The number of bytes reserved for the value of `until`.
 const UNTIL_BYTES: usize = 48;
@@ -33,9 +33,12 @@ pub(super) fn format_until(end: SimTime) -> String {
 }
 
 impl GrowingScenario {
-    /// Writes a scenario whose `steps` end with a comma. The blank space is as large as the text, so the file
+    /// Writes a scenario. Steps can be added only if its `steps` end with a comma. The blank space is as large as the text, so the file
     /// doubles at each rewrite and all rewrites together take linear time.
     pub(super) fn write(path: &Path, text: &str, write: WriteFile) -> io::Result<GrowingScenario> {
+        let with_steps =
+            field_span(text, "steps").is_none().then(|| with_field(text, &["steps"], "[]"));
+        let text = with_steps.as_ref().and_then(Option::as_deref).unwrap_or(text);
         let until = field_span(text, "until").ok_or(ErrorKind::InvalidData)?;
         let (before, after) = (&text[..until.start], &text[until.end..]);
         let text = format!("{before}{:UNTIL_BYTES$}{after}", &text[until.start..until.end]);

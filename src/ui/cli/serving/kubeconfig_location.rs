@@ -15,7 +15,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::clock_endpoints::CLOCK_PATH;
 use crate::cli::environment::env_var;
 use crate::cli::output::file_error::write_error_mapper;
-use crate::cli::output::{atomic_write, owner_only_file};
+use crate::cli::output::{atomic_write, private_files};
 use crate::cli::read_text_file;
 use crate::cli::workspace_root::locate;
 
@@ -64,7 +64,7 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
 ///
 /// Errors: a message with the I/O error.
 pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
-    let result = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
+    let result = private_files::replace(path, kubeconfig.to_yaml().as_bytes());
     result.map_err(|error| write_error_mapper(&path.to_string_lossy())(error).text(lang))
 }
 

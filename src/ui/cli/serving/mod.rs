@@ -14,7 +14,7 @@
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `shell_driver` | running the student's shell |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session as scenario files; starting the cluster |
-//! | `save_elsewhere` | saving a session whose own file cannot be written |
+//! | `save_schedule` | when a changed session is written |
 
 #![expect(clippy::disallowed_types, reason = "clients use the wall clock")]
 
@@ -26,7 +26,7 @@ pub(super) mod kubeconfig_location;
 pub(super) mod kubectl_driver;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;
-pub(super) mod save_elsewhere;
+pub(super) mod save_schedule;
 pub(super) mod session_recorder;
 pub(super) mod shell_driver;
 pub(super) mod shutdown_signals;

@@ -5,6 +5,7 @@ use std::str::FromStr;
 use std::time::{Duration, Instant};
 
 use crate::kernel::{SimTime, Span};
+use crate::prompt_shell::last_job_turn;
 use crate::runner::{SeekTarget, Timeline};
 
 /// The longest time that the simulation runs before requests are polled again.
@@ -53,14 +54,25 @@ impl fmt::Display for Speed {
 pub(crate) struct PacingClock {
     pub(crate) is_paused: bool,
     pub(crate) speed: Speed,
+    /// Whether the clock moves only to the times at which the prompt's background jobs get a turn.
+    pub(crate) stops_at_job_turns: bool,
     last_tick: Instant,
+    /// The virtual time that is due, but lies beyond the last such turn.
+    remainder: Span,
     /// The virtual time that is due but has not been simulated yet.
     backlog: Span,
 }
 
 impl PacingClock {
     pub(crate) fn new(speed: Speed, is_paused: bool) -> PacingClock {
-        PacingClock { is_paused, speed, last_tick: Instant::now(), backlog: Span::ZERO }
+        PacingClock {
+            is_paused,
+            speed,
+            stops_at_job_turns: false,
+            remainder: Span::ZERO,
+            last_tick: Instant::now(),
+            backlog: Span::ZERO,
+        }
     }
 
     /// How long the caller may sleep before the next tick.
@@ -83,12 +95,16 @@ impl PacingClock {
         };
         let due = match self.speed {
             _ if self.is_paused => Span::ZERO,
-            Speed::Times(factor) => {
-                (self.backlog + span(elapsed, factor)).min(span(MAX_CATCH_UP, factor))
-            }
+            Speed::Times(factor) => (self.backlog + self.remainder + span(elapsed, factor))
+                .min(span(MAX_CATCH_UP, factor)),
             Speed::Max => Span::MAX,
         };
-        let goal = time_after(timeline, due);
+        let mut goal = time_after(timeline, due);
+        self.remainder = Span::ZERO;
+        if self.stops_at_job_turns && goal < timeline.end() {
+            let turn = last_job_turn(goal).max(timeline.run().now());
+            (goal, self.remainder) = (turn, goal.since(turn));
+        }
         let is_reached = self.is_paused || advance_one_slice(timeline, goal);
         self.backlog = if is_reached { Span::ZERO } else { goal.since(timeline.run().now()) };
     }

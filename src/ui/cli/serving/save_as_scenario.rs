@@ -20,9 +20,11 @@ use crate::ui_texts::{Key as _, Lang};
 use super::growing_scenario::format_until;
 use crate::cli::input_sources::{InputSources, check_extension, list_dir};
 use crate::cli::output::file_error::write_error_mapper;
-use crate::cli::output::{atomic_write, owner_only_file};
+use crate::cli::output::{atomic_write, private_files};
 use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::read_text_file;
 use crate::cli::scenario_paths::relocate;
+use crate::cli::windows_support::display_path;
 use crate::cli::workspace_root::{STATE_DIR, locate};
 
 /// The state, besides the timeline, that is needed to save a session.
@@ -36,6 +38,8 @@ pub(crate) struct ServedSession {
     until: SimTime,
     /// The latest state of each abandoned branch.
     pub(super) branches: Vec<Run>,
+    /// The shell's kubeconfig, once it has differed from the scenario's.
+    pub(super) kubeconfig: Option<String>,
 }
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -53,6 +57,10 @@ impl SavedScenarioFile {
         json!(self)
     }
 
+    pub(crate) fn name(&self) -> &str {
+        &self.file
+    }
+
     /// The message that reports the saved file.
     pub(crate) fn text(&self, lang: Lang) -> String {
         let key = if self.valid { ServeCommandText::Saved } else { ServeCommandText::SavedInvalid };
@@ -67,7 +75,12 @@ impl ServedSession {
             scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
         let scenario =
             scenario.map(|source| inline_scenario(source, &prepared.plan, &prepared.sources));
-        ServedSession { scenario, until: prepared.plan.until, branches: Vec::new() }
+        ServedSession {
+            scenario,
+            until: prepared.plan.until,
+            branches: Vec::new(),
+            kubeconfig: None,
+        }
     }
 
     /// The scenario's path, against which its manifests are resolved.
@@ -79,6 +92,14 @@ impl ServedSession {
     pub(super) fn keep_branch(&mut self, timeline: &Timeline) {
         if !timeline.actions().is_empty() {
             self.branches.push(timeline.known().clone());
+        }
+    }
+
+    /// Records the shell's kubeconfig, which holds the current namespace.
+    pub(super) fn set_kubeconfig(&mut self, kubeconfig: Option<&str>, run: &Run) {
+        let saved = self.kubeconfig.as_deref().or(run.plan().kubeconfig.as_deref());
+        if saved != kubeconfig {
+            self.kubeconfig = kubeconfig.map(str::to_owned);
         }
     }
 
@@ -131,7 +152,7 @@ impl ServedSession {
 
     pub(super) fn create_file(&self, run: &Run, file: &str, lang: Lang) -> Result<(), String> {
         let text = self.scenario_text(run, file, lang)?;
-        owner_only_file::create(Path::new(file), text.as_bytes()).map_err(|error| {
+        private_files::create(Path::new(file), text.as_bytes()).map_err(|error| {
             if error.kind() == ErrorKind::AlreadyExists {
                 CliMessage::FileThere.fill(lang, &[("file", file)])
             } else {
@@ -185,7 +206,11 @@ impl ServedSession {
         let unsavable = || ServeCommandText::Unsavable.text(lang).to_owned();
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
         let until = format_until(self.end_time(run));
-        let text = with_field(text, &["until"], &until);
+        let mut text = with_field(text, &["until"], &until);
+        if let Some(kubeconfig) = &self.kubeconfig {
+            text = text
+                .and_then(|text| with_field(&text, &["kubeconfig"], &format!("{kubeconfig:?}")));
+        }
         let text = text.and_then(|text| run.session_source(&text)).ok_or_else(unsavable)?;
         relocate(&text, name, file).ok_or_else(unsavable)
     }
@@ -195,13 +220,31 @@ pub(super) fn branch_name(file: &str, number: usize) -> String {
     format!("{}-branch-{number}.ron", Path::new(file).with_extension("").display())
 }
 
-/// The session in `.prova` that was written last. That of the current folder counts too, because releases before
-/// 0.13.0 saved sessions there even in a subfolder of a workspace.
+/// The file that holds the absolute path of the last session with a name of the user's.
+const LAST_NAMED_SESSION: &str = ".prova/last-session";
+
+/// Lets [`newest_session`] find a session that is not in `.prova`. Without the record, its name still opens it.
+pub(super) fn remember_named_session(file: &str) {
+    if let Ok(path) = std::path::absolute(file) {
+        let record = locate(LAST_NAMED_SESSION);
+        let _ = private_files::replace(Path::new(&record), display_path(&path).as_bytes());
+    }
+}
+
+/// The session of `shell` or `serve` that was written last. The `.prova` of the current folder counts too, because
+/// releases before 0.13.0 saved sessions there even in a subfolder of a workspace.
 pub(crate) fn newest_session() -> Option<String> {
     let folders = [locate(STATE_DIR), STATE_DIR.to_owned()];
     let names = folders.iter().flat_map(|folder| list_dir(folder).unwrap_or_default());
-    let sessions = names.filter_map(|name| {
+    let numbered = names.filter_map(|name| {
         let number: u32 = name.rsplit_once("/serve-")?.1.strip_suffix(".ron")?.parse().ok()?;
+        Some((number, name))
+    });
+    let named = read_text_file::read(locate(LAST_NAMED_SESSION)).ok().map(|name| {
+        let here = std::env::current_dir().unwrap_or_default();
+        (0, Path::new(&name).strip_prefix(here).map_or_else(|_| name.clone(), display_path))
+    });
+    let sessions = numbered.chain(named).filter_map(|(number, name)| {
         let metadata = std::fs::metadata(&name).ok().filter(|metadata| metadata.len() > 0)?;
         Some((metadata.modified().ok(), number, name))
     });

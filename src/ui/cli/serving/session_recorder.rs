@@ -1,83 +1,178 @@
-//! Keeps the scenario files that record a `prova serve` session up to date while the server runs.
+//! Keeps the scenario files that record a session of `prova shell` or `prova serve` up to date while it runs.
 //!
 //! After SIGKILL or a crash, a file is complete but padded with blank space. A session lasts at least as long as
 //! the scenario that it started from.
-//! On a full disk, the file stays valid, and the server warns and tries again every second.
+//! On a full disk, the file stays valid, a copy goes to the temporary folder, and the write is tried again every
+//! second.
 
 use std::io::ErrorKind;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use crate::kernel::SimTime;
-use crate::runner::Run;
+use crate::runner::{Run, Timeline};
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::boot_served_cluster::report_failure;
 use super::growing_scenario::{GrowingScenario, WriteFile};
-use super::save_as_scenario::{SavedScenarioFile, ServedSession, branch_name};
+use super::save_as_scenario::{
+    SavedScenarioFile, ServedSession, branch_name, remember_named_session,
+};
+use super::save_schedule::SaveSchedule;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::output::file_error::write_error_mapper;
-use crate::cli::output::{atomic_write, owner_only_file};
+use crate::cli::output::private_files::RescueCopy;
+use crate::cli::output::{atomic_write, private_files};
 
 /// The pause after a failed write, because each attempt renders the whole session.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct SessionRecorder {
     lang: Lang,
     /// The session's file. Without `--save`, it is chosen at the first change.
     name: Option<String>,
     /// Whether the file contains this session, and may therefore be overwritten.
     owns_file: bool,
+    /// Whether `--resume` is yet to be told of the name that `--save` gave.
+    remembers_name: bool,
     /// The open file, if it is up to date.
     file: Option<GrowingScenario>,
-    /// The number of actions in the file, and its end time.
-    written: (usize, SimTime),
+    schedule: SaveSchedule,
+    /// The end time in the file.
+    until: SimTime,
+    kubeconfig: Option<String>,
     /// The number of trial Jobs that had begun when the file was last rewritten.
     trial_count: usize,
     branch_files: Vec<String>,
     failed_at: Option<Instant>,
+    rescue: RescueCopy,
     /// The warning to show to the user. It is set when a write fails, but not again for repeated failures.
     pub(crate) warning: Option<String>,
 }
 
+/// What became of a session when its command ended.
+#[derive(Debug)]
+pub(crate) struct RecordedSession {
+    /// The file that continues the session, if one was written.
+    pub(crate) file: Option<String>,
+    /// The exit code, if the session's own file could not be written.
+    pub(crate) failure: Option<CliExit>,
+}
+
 impl SessionRecorder {
-    pub(crate) fn new(name: Option<String>, owns_file: bool, lang: Lang) -> SessionRecorder {
-        let (written, branch_files) = ((0, SimTime::ZERO), Vec::new());
-        SessionRecorder {
-            lang,
-            name,
-            owns_file,
-            file: None,
-            written,
-            trial_count: 0,
-            branch_files,
-            failed_at: None,
-            warning: None,
+    /// Creates a recorder that chooses the name of its file.
+    pub(crate) fn new(lang: Lang) -> SessionRecorder {
+        SessionRecorder { lang, ..SessionRecorder::default() }
+    }
+
+    /// Creates the recorder for the options `--save` and `--resume`. If the session cannot be saved and no file was
+    /// requested, prints a message and returns `None`.
+    ///
+    /// Errors: the exit code, after printing the error.
+    pub(crate) fn create(
+        session: &ServedSession,
+        timeline: &Timeline,
+        save: Option<String>,
+        resumed: Option<&str>,
+        screen: &mut CliScreen,
+    ) -> Result<Option<SessionRecorder>, CliExit> {
+        let resolve = |name: &str| atomic_write::resolve_symlinks(Path::new(name));
+        let owns_file = save
+            .as_deref()
+            .zip(resumed)
+            .is_some_and(|(save, resumed)| resolve(save) == resolve(resumed));
+        let name = save.clone().filter(|_| !owns_file).unwrap_or_else(|| session.unused_name());
+        match session.check_can_save(timeline, &name, screen.lang) {
+            Ok(()) => Ok(Some(SessionRecorder {
+                name: save,
+                owns_file,
+                ..SessionRecorder::new(screen.lang)
+            })),
+            Err(error) if save.is_some() => Err(report_failure(screen, &error, CliExit::Io)),
+            Err(error) => {
+                screen.print_info(&error);
+                Ok(None)
+            }
         }
+    }
+
+    /// Lets a later `--resume` without a file find the session, even if `--save` has named it.
+    pub(crate) fn remember_name(&mut self) {
+        self.remembers_name = self.name.is_some();
+    }
+
+    fn has_changes(&self, session: &ServedSession, run: &Run) -> bool {
+        !run.actions().is_empty()
+            || !session.branches.is_empty()
+            || session.kubeconfig.is_some()
+            || self.kubeconfig.is_some()
     }
 
     /// Writes the changes since the last call. `run` must be at the latest time that the current branch has
     /// reached.
     pub(super) fn record(&mut self, session: &ServedSession, run: &Run) {
-        if run.actions().is_empty() || self.failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY) {
+        let is_waiting = self.failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY)
+            || self.is_same_except_steps(session) && self.schedule.can_wait(run);
+        if is_waiting || !self.has_changes(session, run) {
             return;
         }
-        let error = self.write_changes(session, run).err();
-        if let (Some(error), None) = (&error, self.failed_at) {
-            self.warning = Some(ServeCommandText::NotWritten.fill(self.lang, &[("error", error)]));
+        let Err(error) = self.write_changes(session, run) else {
+            self.failed_at = None;
+            return self.rescue.remove();
+        };
+
+        let copy = self.rescue.write(|file| session.scenario_text(run, file, self.lang).ok());
+        if self.failed_at.replace(Instant::now()).is_none() {
+            self.warning = Some(match copy {
+                Some(file) => ServeCommandText::WrittenElsewhere
+                    .fill(self.lang, &[("error", error), ("file", file)]),
+                None => ServeCommandText::NotWritten.fill(self.lang, &[("error", error)]),
+            });
         }
-        self.failed_at = error.map(|_| Instant::now());
+    }
+
+    /// Completes the session's files and reports them on stderr. If its own file cannot be written, the session is
+    /// saved under a free name in `.prova`, or else in the system's temporary folder, which may be on another disk.
+    pub(crate) fn finish(
+        mut self,
+        session: &ServedSession,
+        timeline: &Timeline,
+        screen: &mut CliScreen,
+    ) -> RecordedSession {
+        let lang = self.lang;
+        let (files, failure) = match self.write_final_files(session, timeline.known()) {
+            Ok(files) => {
+                files.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
+                (files, None)
+            }
+            Err(error) => {
+                let exit = report_failure(screen, &error, CliExit::Io);
+                let temporary =
+                    std::env::temp_dir().join(format!("prova-serve-{}.ron", std::process::id()));
+                let names = [session.unused_name(), temporary.display().to_string()];
+                let files = names.iter().find_map(|file| session.save(timeline, file, lang).ok());
+                files.iter().flatten().for_each(|saved| print_stderr(&saved.text(lang)));
+                (files.unwrap_or_default(), Some(exit))
+            }
+        };
+        if !files.is_empty() {
+            self.rescue.remove();
+        }
+        RecordedSession { file: files.first().map(|saved| saved.name().to_owned()), failure }
     }
 
     /// Writes the final files, unless nothing changed and no file was asked for.
     ///
     /// Errors: a localized message.
-    pub(crate) fn finish(
-        mut self,
+    fn write_final_files(
+        &mut self,
         session: &ServedSession,
         run: &Run,
     ) -> Result<Vec<SavedScenarioFile>, String> {
-        if !run.actions().is_empty() {
+        if self.has_changes(session, run) {
             self.write_changes(session, run)?;
         }
         let Some(name) = self.name.clone() else { return Ok(Vec::new()) };
@@ -90,11 +185,17 @@ impl SessionRecorder {
         {
             return Err(write_error_mapper(&name)(error).text(self.lang));
         }
-        Ok(session.describe_files(run, std::iter::once(name).chain(self.branch_files), self.lang))
+        let files = std::iter::once(name).chain(self.branch_files.iter().cloned());
+        Ok(session.describe_files(run, files, self.lang))
+    }
+
+    /// Whether the file has the session's branch and kubeconfig.
+    fn is_same_except_steps(&self, session: &ServedSession) -> bool {
+        self.branch_files.len() == session.branches.len() && self.kubeconfig == session.kubeconfig
     }
 
     fn writer(&self) -> WriteFile {
-        if self.owns_file { owner_only_file::replace } else { owner_only_file::create }
+        if self.owns_file { private_files::replace } else { private_files::create }
     }
 
     fn write_changes(&mut self, session: &ServedSession, run: &Run) -> Result<(), String> {
@@ -107,24 +208,28 @@ impl SessionRecorder {
         {
             (self.file, self.owns_file) = (None, false);
         }
-        let current = (run.actions().len(), session.end_time(run));
-        let is_same_branch = self.branch_files.len() == session.branches.len();
+        let (until, saved_count) = (session.end_time(run), self.schedule.saved_count());
         let has_same_trials =
             std::mem::replace(&mut self.trial_count, run.trial_count()) == run.trial_count();
-        let is_appended =
-            self.file.as_mut().filter(|_| is_same_branch && has_same_trials).is_some_and(|file| {
-                // Update `until` first, so that the file never has a step after its end time.
-                current == self.written
-                    || file.set_until(current.1).is_ok()
-                        && run
-                            .actions()
-                            .steps_from(self.written.0)
-                            .all(|step| file.push_step(&step).is_ok())
-            });
+        let has_new_steps = run.actions().len() > saved_count;
+        // Only after a step of the session is the list known to end with a comma.
+        let can_append = self.is_same_except_steps(session)
+            && has_same_trials
+            && (saved_count > 0 || !has_new_steps);
+        let is_appended = self.file.as_mut().filter(|_| can_append).is_some_and(|file| {
+            // Update `until` first, so that the file never has a step after its end time.
+            (until == self.until || file.set_until(until).is_ok())
+                && run.actions().steps_from(saved_count).all(|step| file.push_step(&step).is_ok())
+        });
         if !is_appended {
             self.rewrite(session, run)?;
+            self.kubeconfig.clone_from(&session.kubeconfig);
         }
-        self.written = current;
+        self.until = until;
+        self.schedule.mark_saved(run);
+        if std::mem::take(&mut self.remembers_name) {
+            self.name.iter().for_each(|name| remember_named_session(name));
+        }
         Ok(())
     }
 

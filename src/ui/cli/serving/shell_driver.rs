@@ -14,6 +14,7 @@ use crate::ui_texts::shell::ShellText;
 use super::boot_served_cluster::report_failure;
 use super::real_time_pacing::time_after;
 use super::save_as_scenario::ServedSession;
+use super::session_recorder::{RecordedSession, SessionRecorder};
 use crate::cli::editor_command::configured_editor;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -25,6 +26,8 @@ pub(crate) struct ShellDriver {
     pub(crate) timeline: Timeline,
     /// The session that can be saved as a scenario. `None` in an exercise.
     pub(crate) session: Option<ServedSession>,
+    /// Saves the session as it changes.
+    pub(crate) recorder: Option<SessionRecorder>,
     /// Whether another thread reads standard input, and so would consume the key presses meant for an editor.
     pub(crate) is_input_shared: bool,
 }
@@ -37,13 +40,39 @@ pub(crate) fn exit_with(code: i32) -> CliExit {
 }
 
 impl ShellDriver {
+    /// Creates a shell whose session is not saved as a scenario.
+    pub(crate) fn new(workstation: Workstation, timeline: Timeline) -> ShellDriver {
+        ShellDriver { workstation, timeline, session: None, recorder: None, is_input_shared: false }
+    }
+
+    /// Runs the shell until it blocks. Its writes are saved before their output is shown.
     pub(crate) fn poll(&mut self, screen: &mut CliScreen) -> Status {
         let status = self.workstation.poll(&mut self.timeline);
         screen.unsaved.update(Some(&self.workstation));
         for branch in self.workstation.take_branches() {
             self.session.iter_mut().for_each(|session| session.keep_branch(&branch));
         }
+        if let Some(session) = &mut self.session {
+            session.set_kubeconfig(self.workstation.kubeconfig(), self.timeline.run());
+            if let Some(recorder) = &mut self.recorder {
+                recorder.record(session, self.timeline.known());
+                recorder.warning.take().iter().for_each(|warning| self.workstation.note(warning));
+            }
+        }
         status
+    }
+
+    /// Completes the files of a session that is being recorded, and reports them.
+    pub(crate) fn finish_recording(&mut self, screen: &mut CliScreen) -> Option<RecordedSession> {
+        Some(self.recorder.take()?.finish(self.session.as_ref()?, &self.timeline, screen))
+    }
+
+    /// Call this when the shell ends without giving its background jobs their time.
+    pub(crate) fn report_cut_jobs(&self, screen: &mut CliScreen) {
+        if self.workstation.has_unfinished_job() && !self.workstation.has_background_wait_expired()
+        {
+            screen.error(&format!("[prova] {}", ShellText::JobUnfinished.text(screen.lang)));
+        }
     }
 
     pub(crate) fn execute(&mut self, effect: HostEffect, screen: &mut CliScreen) {
@@ -150,8 +179,14 @@ impl ShellDriver {
     ) -> CliExit {
         loop {
             match self.run_until_input(limit, shutdown, screen) {
-                None => return CliExit::Failed,
-                Some(Status::Exited(code)) => return exit_with(code),
+                None => {
+                    self.report_cut_jobs(screen);
+                    return CliExit::Failed;
+                }
+                Some(Status::Exited(code)) => {
+                    self.report_cut_jobs(screen);
+                    return exit_with(code);
+                }
                 Some(_) => match next_line() {
                     Some(line) => {
                         drop(self.workstation.enter_line(line.trim_end_matches(['\r', '\n'])))

@@ -14,10 +14,22 @@ pub(crate) fn catch_signals() -> Arc<AtomicBool> {
     let flag = Arc::new(AtomicBool::new(false));
     // Ignore a failure to register the handler, because the signal then still terminates the program.
     let _ = signal_hook::flag::register_conditional_shutdown(SIGINT, 130, flag.clone());
+    set_on_signals(&flag);
+    flag
+}
+
+/// Like [`catch_signals`], but no number of Ctrl-C exits. A terminal in raw mode reads Ctrl-C as a key, so there
+/// the signal comes only while an editor has the terminal.
+pub(crate) fn catch_signals_around_editor() -> Arc<AtomicBool> {
+    let flag = Arc::new(AtomicBool::new(false));
+    set_on_signals(&flag);
+    flag
+}
+
+fn set_on_signals(flag: &Arc<AtomicBool>) {
     for signal in termination_signals() {
         let _ = signal_hook::flag::register(signal, flag.clone());
     }
-    flag
 }
 
 /// Returns a function that calls `read` and stops waiting once `shutdown` is set. `read` runs on a separate

@@ -44,7 +44,7 @@ use crate::cli::tui::lesson_option::LessonOption;
 use crate::cli::tui::open_in_editor::open_file_in_editor;
 use crate::cli::tui::plain_text_mode;
 use crate::cli::tui::terminal_events::EventReader;
-use crate::cli::tui::terminal_setup::{TerminalGuard, convert_key};
+use crate::cli::tui::terminal_setup::{TerminalGuard, convert_key, convert_prompt_key};
 
 /// The arguments of `dashboard`, which `frame` and `learn` share.
 pub(crate) struct DashboardArgs {
@@ -363,7 +363,8 @@ impl EventLoopState {
     fn handle_event(&mut self, app: &mut App, event: Event) {
         match event {
             Event::Key(key) if key.kind != KeyEventKind::Release => {
-                if let Some(press) = convert_key(key) {
+                let convert = if app.is_at_prompt() { convert_prompt_key } else { convert_key };
+                if let Some(press) = convert(key) {
                     app.press(press);
                     // Redraw immediately after a key press.
                     self.last_draw = None;

@@ -23,6 +23,8 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
+use crate::cli::output::private_files;
+use crate::cli::output::prompt_history::HistoryFile;
 use crate::cli::output::unsaved_copies::UnsavedCopies;
 use crate::cli::scenario_paths::expand_home;
 use crate::cli::tui::server::DashboardServer;
@@ -71,6 +73,7 @@ pub(crate) struct TerminalHost {
     pub(crate) server: DashboardServer,
     /// The copies of the prompt's files.
     pub(crate) unsaved: UnsavedCopies,
+    history: HistoryFile,
     /// The file writes that failed and have not been retried successfully.
     failed: BTreeMap<WriteTarget, FileAccessError>,
     /// The session state, as returned by [`App::done`], when the user last saved it to a named file.
@@ -87,19 +90,24 @@ impl TerminalHost {
             let summary = message.lines().next().unwrap_or_default();
             app.tell(Role::Warning, before.unwrap_or_default() + summary);
         }
+        let history = HistoryFile::open();
+        app.restore_prompt_history(history.entries());
         let (session, failed) = (SessionAutosave::default(), BTreeMap::new());
         TerminalHost {
             watch: ExerciseWatcher::new(),
             session,
             server: DashboardServer::default(),
             unsaved,
+            history,
             failed,
             saved: None,
         }
     }
 
-    /// Writes the session and the prompt's files, so that neither a closed terminal nor a crash loses them.
-    pub(crate) fn autosave(&mut self, app: &App) {
+    /// Writes the session, and the prompt's files and history, so that neither a closed terminal nor a crash loses
+    /// them.
+    pub(crate) fn autosave(&mut self, app: &mut App) {
+        self.history.add(app.take_new_history());
         self.session.save_if_changed(app);
         self.unsaved.update(app.shell());
     }
@@ -140,6 +148,9 @@ impl TerminalHost {
                 }
                 HostEffect::Save { name, text } => self.save(app, &expand_home(&name), text),
                 HostEffect::ListFolder(name) => app.provide(shell_files::list_folder(&name, lang)),
+                HostEffect::ListForCompletion(name) => {
+                    app.complete_with(shell_files::list_folder(&name, lang))
+                }
                 HostEffect::WriteFile { name, bytes, replace } => {
                     app.provide(shell_files::write_file(&name, &bytes, replace, lang))
                 }
@@ -225,7 +236,7 @@ impl TerminalHost {
                 screen.print_info(&CliMessage::SessionKept.fill(lang, &[("file", session_file())]));
             }
             Err(error) if self.saved != app.done() => {
-                let text = match session_files::save_to_temp_dir(app) {
+                let text = match self.session.save_to_temp_dir(app) {
                     Some(file) => {
                         let kept = VersionCompatibilityMessage::SessionSavedElsewhere;
                         format!("{}\n{}", error.text(lang), kept.fill(lang, &[("file", file)]))
@@ -274,7 +285,7 @@ impl TerminalHost {
         }
         // The dashboard does not know the current folder, so its paths are right only for a file inside it.
         let text = session_files::session_text(app, name).unwrap_or(text);
-        let result = session_files::create_session_file(Path::new(name), text.as_bytes());
+        let result = private_files::create(Path::new(name), text.as_bytes());
         if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
             app.tell(Role::Bad, CliMessage::FileThere.fill(lang, &[("file", name)]));
         } else if self.record_write_result(
@@ -283,6 +294,7 @@ impl TerminalHost {
             result.map_err(write_error_mapper(name)),
         ) {
             app.saved();
+            self.session.on_saved_by_user();
             self.saved = app.done();
             let written = CliMessage::Wrote.fill(lang, &[("file", name)]);
             if app.has_background_write() {

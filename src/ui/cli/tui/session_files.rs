@@ -10,9 +10,10 @@ use std::path::Path;
 use crate::dashboard::app::App;
 
 use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
-use crate::cli::output::{atomic_write, owner_only_file};
+use crate::cli::output::private_files::RescueCopy;
+use crate::cli::output::{atomic_write, private_files};
 use crate::cli::scenario_paths::relocate;
-use crate::cli::windows_support::display_path;
+use crate::cli::serving::save_schedule::SaveSchedule;
 use crate::cli::workspace_root::{STATE_DIR, locate};
 
 const SESSION_FILE: &str = ".prova/oturum.ron";
@@ -47,6 +48,8 @@ pub(crate) fn session_text(app: &App, file: &str) -> Option<String> {
 pub(crate) struct SessionAutosave {
     /// The session state, as returned by [`App::done`], at the last write attempt.
     saved_version: Option<[usize; 3]>,
+    schedule: SaveSchedule,
+    rescue: RescueCopy,
     /// The session text that was last written to disk.
     written: Option<String>,
     /// The files that other sessions were moved to.
@@ -58,21 +61,31 @@ pub(crate) struct SessionAutosave {
 
 impl SessionAutosave {
     /// Writes the session if it has changed, so that neither a closed window nor a crash loses it.
-    /// A failure is reported by [`close`](SessionAutosave::close), which tries again.
+    /// After a failure the session is in the temporary folder. [`close`](SessionAutosave::close) tries again, and
+    /// reports it.
     pub(crate) fn save_if_changed(&mut self, app: &App) {
         let Some(version) = app.done().filter(|version| Some(*version) != self.saved_version)
         else {
             return;
         };
+        let Some((_, timeline)) = app.timeline() else { return };
+        let is_same_branch = self.saved_version.is_some_and(|saved| saved[..2] == version[..2]);
+        if is_same_branch && self.schedule.can_wait(timeline.run()) {
+            return;
+        }
+        self.schedule.mark_saved(timeline.run());
+
         // Opening another scenario starts a new session.
         let before = self.saved_version.replace(version);
         if before.is_some_and(|before| before[0] != version[0]) {
-            self.written = None;
+            (self.written, self.rescue) = (None, RescueCopy::default());
         }
-        if let Some(text) = session_text(app, &session_file()) {
-            let _ = self.write(text);
+        match session_text(app, &session_file()).map(|text| self.write(text)) {
+            Some(Ok(())) => self.rescue.remove(),
+            Some(Err(_)) => _ = self.save_to_temp_dir(app),
+            None => {}
         }
-        if before.is_none_or(|before| before[..2] != version[..2]) {
+        if !is_same_branch {
             let _ = self.archive_left_branches(app);
         }
     }
@@ -87,7 +100,7 @@ impl SessionAutosave {
             let mut names = archived.iter().map(|(_, name)| name).chain([&file]);
             if !names.any(|name| std::fs::read(name).is_ok_and(|bytes| bytes == text.as_bytes())) {
                 let archive = next_archive_path(&archived);
-                create_session_file(Path::new(&archive), text.as_bytes())?;
+                private_files::create(Path::new(&archive), text.as_bytes())?;
                 self.moved.push(archive);
             }
         }
@@ -102,7 +115,19 @@ impl SessionAutosave {
         self.save_if_changed(app);
         self.archive_left_branches(app).map_err(write_error_mapper(&file))?;
         let Some(text) = session_text(app, &file) else { return Ok(false) };
-        self.write(text).map(|()| true).map_err(write_error_mapper(&file))
+        self.write(text).map_err(write_error_mapper(&file))?;
+        self.rescue.remove();
+        Ok(true)
+    }
+
+    /// Saves a session that `.prova` cannot take in the system's temporary folder, and returns the file's name.
+    pub(crate) fn save_to_temp_dir(&mut self, app: &App) -> Option<String> {
+        self.rescue.write(|file| session_text(app, file))
+    }
+
+    /// Call this when the user has saved the session under a name, so that a temporary copy is not needed.
+    pub(crate) fn on_saved_by_user(&mut self) {
+        self.rescue.remove();
     }
 
     /// Returns the files to which other sessions were moved when this session was saved.
@@ -121,7 +146,7 @@ impl SessionAutosave {
             Err(error) => return Err(error),
         };
         let Some(other) = last.filter(|bytes| !is_this_session(bytes)) else {
-            replace_session_file(Path::new(&latest), text.as_bytes())?;
+            private_files::replace(Path::new(&latest), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         };
@@ -132,12 +157,12 @@ impl SessionAutosave {
         {
             let existing = self.fallback.take().filter(|_| self.written.is_some());
             let (file, _) = self.fallback.insert(existing.unwrap_or((archive, error)));
-            replace_session_file(Path::new(file), text.as_bytes())?;
+            private_files::replace(Path::new(file), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         }
-        create_session_file(Path::new(&archive), &other)?;
-        replace_session_file(Path::new(&latest), text.as_bytes())
+        private_files::create(Path::new(&archive), &other)?;
+        private_files::replace(Path::new(&latest), text.as_bytes())
             .inspect_err(|_| drop(std::fs::remove_file(&archive)))?;
         // Remove this session's earlier state if another dashboard archived it.
         let mut names = archived.iter().rev().map(|(_, name)| name);
@@ -151,35 +176,6 @@ impl SessionAutosave {
         self.written = Some(text);
         Ok(())
     }
-}
-
-/// Saves a session that `.prova` cannot take in the system's temporary folder, and returns the file's name.
-pub(crate) fn save_to_temp_dir(app: &App) -> Option<String> {
-    let path = std::env::temp_dir().join(format!("prova-session-{}.ron", std::process::id()));
-    let name = display_path(&path);
-    owner_only_file::create(&path, session_text(app, &name)?.as_bytes()).ok()?;
-    Some(name)
-}
-
-/// Whether a session contains API requests. Request bodies can contain Secrets, so such a session file must
-/// be readable only by its owner.
-fn has_requests(session: &[u8]) -> bool {
-    String::from_utf8_lossy(session).contains("do: request(")
-}
-
-fn replace_session_file(path: &Path, session: &[u8]) -> io::Result<()> {
-    let write =
-        if has_requests(session) { owner_only_file::replace } else { atomic_write::replace_file };
-    write(path, session)
-}
-
-/// Creates a session file at any path.
-///
-/// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(crate) fn create_session_file(path: &Path, session: &[u8]) -> io::Result<()> {
-    let write =
-        if has_requests(session) { owner_only_file::create } else { atomic_write::create_new_file };
-    write(path, session)
 }
 
 fn archive_path(number: u64) -> String {

@@ -20,11 +20,13 @@ use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::shell::ShellText;
 
 use super::terminal_events::EventReader;
-use super::terminal_setup::convert_key;
+use super::terminal_setup::convert_prompt_key;
 use crate::cli::output::console::CliScreen;
+use crate::cli::output::prompt_history::HistoryFile;
 use crate::cli::serving::real_time_pacing::{PacingClock, advance_one_slice};
 use crate::cli::serving::shell_driver::ShellDriver;
-use crate::cli::serving::shutdown_signals::catch_signals;
+use crate::cli::serving::shutdown_signals::catch_signals_around_editor;
+use crate::cli::shell_files::list_folder;
 
 /// The session that owns a shell in the terminal, such as an exam. It can intercept input and pause the
 /// clock.
@@ -57,6 +59,7 @@ impl ShellHost for ShellDriver {
 #[derive(Default)]
 struct LineTerminal {
     editor: LineEditor,
+    history: HistoryFile,
     /// Lines that were typed or pasted before the shell was ready for them.
     lines: VecDeque<String>,
     /// The input line on the screen: the text before and after the cursor, and the cursor's row in it.
@@ -78,6 +81,7 @@ fn set_raw_mode(is_raw: bool) -> io::Result<()> {
 
 impl Drop for LineTerminal {
     fn drop(&mut self) {
+        self.history.add(self.editor.history.take_new());
         let _ = self.start_line();
         let _ = set_raw_mode(false);
     }
@@ -115,7 +119,7 @@ pub(crate) fn run_in_terminal(
     screen: &mut CliScreen,
 ) -> io::Result<i32> {
     let (mut terminal, shutdown, mut warned) =
-        (LineTerminal::default(), catch_signals(), String::new());
+        (LineTerminal::with_history(), catch_signals_around_editor(), String::new());
     let next_event = event_reader()?;
     screen.unsaved.watch_terminal(screen.lang);
     set_raw_mode(true)?;
@@ -160,6 +164,7 @@ pub(crate) fn run_in_terminal(
             }
             Status::Ready | Status::Reading | Status::Waiting(_) => {
                 terminal.draw_input(shell.workstation.prompt())?;
+                clock.stops_at_job_turns = shell.workstation.has_background_write();
                 clock.tick(&mut shell.timeline);
                 timeout = clock.sleep_duration();
             }
@@ -167,22 +172,40 @@ pub(crate) fn run_in_terminal(
         stdout().flush()?;
         match next_event(timeout)? {
             Some(Event::Key(key)) if key.kind != KeyEventKind::Release => {
-                convert_key(key)
+                convert_prompt_key(key)
                     .map_or(Ok(()), |press| terminal.handle_key(press, host.shell()))?;
             }
             Some(Event::Paste(text)) => terminal.lines.extend(terminal.editor.paste(&text)),
             Some(_) | None => {}
         }
     }
+    drop(terminal);
+    host.shell().report_cut_jobs(screen);
     Ok(130)
 }
 
 impl LineTerminal {
+    fn with_history() -> LineTerminal {
+        let mut terminal = LineTerminal::default();
+        terminal.history = HistoryFile::open();
+        terminal.editor.history.restore(terminal.history.entries());
+        terminal
+    }
+
+    fn complete(&mut self, shell: &ShellDriver) -> io::Result<()> {
+        self.editor.end_search();
+        let (workstation, run) = (&shell.workstation, shell.timeline.run());
+        let folder = workstation.folder_to_complete(&self.editor.before, run);
+        let listing = folder.map_or(Ok(Vec::new()), |name| list_folder(&name, workstation.lang));
+        let list = workstation.complete(&mut self.editor.before, listing, run);
+        list.map_or(Ok(()), |list| self.show(Output::Note(list)))
+    }
+
     fn handle_key(&mut self, press: KeyPress, shell: &mut ShellDriver) -> io::Result<()> {
         let prompt = shell.workstation.prompt().map(str::to_owned);
         match (press.key, press.ctrl) {
             (Key::Enter, _) | (Key::Letter('j'), true) => {
-                self.lines.push_back(self.editor.take_line())
+                self.lines.extend(self.editor.take_lines())
             }
             (Key::Letter('c'), true) => {
                 let line = self.editor.take_line();
@@ -195,11 +218,7 @@ impl LineTerminal {
                 self.print(&format!("{}\n", prompt.unwrap_or_default()))?;
             }
             (Key::Letter('l'), true) => self.show(Output::Clear)?,
-            (Key::Tab, _) => {
-                let list =
-                    shell.workstation.complete(&mut self.editor.before, shell.timeline.run());
-                list.map_or(Ok(()), |list| self.show(Output::Note(list)))?;
-            }
+            (Key::Tab, _) => self.complete(shell)?,
             _ => self.editor.handle_key(press),
         }
         Ok(())
@@ -208,7 +227,16 @@ impl LineTerminal {
     fn submit(&mut self, host: &mut dyn ShellHost) -> io::Result<()> {
         let line = self.lines.pop_front().unwrap_or_default();
         let prompt = host.shell().workstation.prompt().unwrap_or_default().to_owned();
-        self.editor.add_to_history(&line);
+        let is_continued = host.shell().workstation.is_continuing_command();
+        if is_continued {
+            self.editor.history.continue_last(&line);
+        } else {
+            self.editor.history.add(&line);
+        }
+        // A pasted here-document is stored once, and not after each of its lines.
+        if !is_continued || self.lines.is_empty() {
+            self.history.add(self.editor.history.take_new());
+        }
         let echo = match host.intercept(&line) {
             Some(answer) => format!("{line}\n{answer}"),
             None => host.shell().workstation.enter_line(&line),
@@ -244,14 +272,14 @@ impl LineTerminal {
     fn draw_input(&mut self, prompt: Option<&str>) -> io::Result<()> {
         let Some(prompt) = prompt else { return self.print("") };
         let printable = |text: &str| escape_unprintable(text).replace('\t', " ");
-        let (before, after) =
-            (printable(&format!("{prompt}{}", self.editor.before)), printable(&self.editor.after));
+        let before = printable(&(self.editor.label(prompt) + &self.editor.before));
+        let after = printable(&self.editor.after);
         if self.drawn.as_ref().is_some_and(|drawn| (&drawn.0, &drawn.1) == (&before, &after)) {
             return Ok(());
         }
         self.start_line()?;
         // The trailing space makes a full row wrap, so that the cursor moves to the next row.
-        write!(stdout(), "{before}{after} ")?;
+        write!(stdout(), "{} ", format!("{before}{after}").replace('\n', " \r\n"))?;
         let columns =
             terminal::size().ok().map(|size| size.0).filter(|columns| *columns > 1).unwrap_or(80);
         let ((row, column), (last_row, _)) =
@@ -268,8 +296,16 @@ fn move_cursor(rows_up: u16, column: u16) -> io::Result<()> {
     queue!(stdout(), MoveToColumn(column))
 }
 
-/// The row and column of the cell that follows a wrapped text.
+/// The row and column of the cell that follows a wrapped text, in which each line is drawn with a space at its end.
 fn cell_after(text: &str, columns: u16) -> (u16, u16) {
+    let mut lines = text.split('\n').map(|line| cell_after_line(line, columns));
+    let first = lines.next().unwrap_or_default();
+    lines.fold(first, |(above, _), (row, column)| {
+        (above.saturating_add(row).saturating_add(1), column)
+    })
+}
+
+fn cell_after_line(text: &str, columns: u16) -> (u16, u16) {
     let widths = text.chars().map(|ch| u16::try_from(ch.width().unwrap_or(0)).unwrap_or(1));
     let (row, end) = widths.chain([1]).fold((0_u16, 0), |(row, used), width| {
         if width > columns.saturating_sub(used) {

@@ -50,13 +50,15 @@ impl TerminalGuard {
         Ok(())
     }
 
-    /// Restores the terminal, suspends the process, and sets the terminal up again on resume.
+    /// Restores the terminal, suspends its job, and sets the terminal up again on resume.
     ///
     /// Errors: terminal I/O failed.
     #[cfg(unix)]
     pub(crate) fn suspend(&self) -> std::io::Result<()> {
         restore_terminal();
-        signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP)?;
+        // As the terminal would, stop the whole process group. A shell takes the terminal back only when a
+        // script that has started Prova has stopped too.
+        rustix::process::kill_current_process_group(rustix::process::Signal::TSTP)?;
         self.enter()
     }
 
@@ -139,6 +141,19 @@ pub(crate) fn convert_key(event: KeyEvent) -> Option<KeyPress> {
     let shift = event.modifiers.contains(KeyModifiers::SHIFT);
     let shift = shift && !matches!(key, Key::Letter(_) | Key::Tab);
     Some(KeyPress { key, shift, ctrl })
+}
+
+/// Like [`convert_key`], for the prompt, where Alt-B and Alt-F are other names for Ctrl-← and Ctrl-→.
+pub(crate) fn convert_prompt_key(event: KeyEvent) -> Option<KeyPress> {
+    let is_alt = event.modifiers == KeyModifiers::ALT;
+    let key = if is_alt && [KeyCode::Char('b'), KeyCode::Left].contains(&event.code) {
+        Key::Left
+    } else if is_alt && [KeyCode::Char('f'), KeyCode::Right].contains(&event.code) {
+        Key::Right
+    } else {
+        return convert_key(event);
+    };
+    Some(KeyPress { key, shift: false, ctrl: true })
 }
 
 #[cfg(test)]

@@ -13,10 +13,13 @@ use crate::prompt_shell::{Status, Workstation};
 use crate::runner::{RunOptions, Timeline, UserAction};
 use crate::scenario::steps::Action;
 use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::storage::{self, unix_now};
 use crate::cli::output::atomic_write;
+use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::set_aside::write_aside;
 use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::tui::shell_terminal::ShellHost;
 use crate::cli::workspace_root::locate;
@@ -77,7 +80,7 @@ impl ExamSession {
         let workstation = Workstation::new(lang, Some(&exercise), true);
         Ok(ExamSession {
             file,
-            shell: ShellDriver { workstation, timeline, session: None, is_input_shared: false },
+            shell: ShellDriver::new(workstation, timeline),
             exercise,
             clock: scenario.0.until,
             command: String::new(),
@@ -97,7 +100,7 @@ impl ExamSession {
     pub(super) fn save(&mut self) -> Result<(), String> {
         let (lang, part, timeline) = (self.lang, self.part, &self.shell.timeline);
         let (expected, now) = (self.file.journal(part).to_owned(), timeline.run().now());
-        let new = timeline.actions().iter().skip(self.recorded);
+        let new = timeline.actions().iter_from(self.recorded);
         let new: Vec<_> = new.map(|(at, entry)| (at, without_typed_command(entry))).collect();
         let new = new.iter().map(|(at, entry)| (*at, entry));
         let journal = self.failed_save.take().map_or_else(|| expected.clone(), |save| save.journal);
@@ -148,10 +151,18 @@ impl ExamSession {
 
     pub(super) fn reset(&mut self) -> Result<String, String> {
         let (lang, part) = (self.lang, self.part);
-        storage::update(&mut self.file, lang, |file| file.record(part, "", unix_now()))?
-            .map_err(|error| error.text(lang))?;
+        let journal_file = self.exercise.desk_file();
+        let copy = storage::update(&mut self.file, lang, |file| {
+            let is_kept = file.is_attempted(part) && file.seconds_left(unix_now()) != Some(0);
+            let copy = is_kept
+                .then(|| keep_journal(&journal_file, file.journal(part), lang))
+                .transpose()?;
+            file.record(part, "", unix_now()).map(|()| copy).map_err(|error| error.text(lang))
+        })??;
         self.switch_to(part)?;
-        Ok(self.fill(ExamText::WasReset))
+        let mut lines = vec![self.fill(ExamText::WasReset)];
+        lines.extend(copy.map(|copy| ExamText::WorkSetAside.fill(lang, &[("files", copy)])));
+        Ok(lines.join("\n"))
     }
 
     /// Formats a message, substituting the current part number and the total number of parts.
@@ -218,6 +229,12 @@ impl ExamSession {
     }
 }
 
+/// Sets a part's journal aside in the part's folder, under the name that `learn --reset` gives to a journal.
+fn keep_journal(name: &str, journal: &str, lang: Lang) -> Result<String, String> {
+    let copy = write_aside(&locate(name), journal.as_bytes());
+    copy.map_err(|error| write_error_mapper(name)(error).text(lang))
+}
+
 /// Whether a line is one of the exam's commands that read the stored journals.
 pub(super) fn grades_or_leaves_part(line: &str) -> bool {
     let line = fold_case_and_diacritics(line);
@@ -251,7 +268,9 @@ impl ShellHost for ExamSession {
         let seconds = self.file.seconds_left(unix_now()).unwrap_or(u64::MAX);
         let is_retry_due =
             self.failed_save.as_ref().is_some_and(|save| save.retry_at <= unix_now());
-        if seconds == 0 || is_retry_due || self.shell.timeline.actions().len() > self.recorded {
+        let timeline = &self.shell.timeline;
+        let has_written = timeline.actions().is_save_due(self.recorded, timeline.run().now());
+        if seconds == 0 || is_retry_due || has_written {
             self.save_or_defer()?;
         }
         if self.is_warned != self.failed_save.is_some() {
@@ -268,7 +287,13 @@ impl ShellHost for ExamSession {
         if self.shell.workstation.status() != Status::Ready {
             return None;
         }
+        let had_job = self.shell.workstation.has_unfinished_job()
+            && !self.shell.workstation.has_background_wait_expired();
         let answer = self.save_or_defer().and_then(|()| self.run_exam_command(line));
+        // Another part, or a reset, has a new shell.
+        if had_job && !self.shell.workstation.has_unfinished_job() {
+            self.shell.workstation.note(ShellText::JobUnfinished.text(self.lang));
+        }
         line.clone_into(&mut self.command);
         answer.unwrap_or_else(Some)
     }

@@ -23,8 +23,8 @@ use crate::ui_texts::{Key as _, Lang};
 use super::saved_time::SavedTime;
 use super::student_names::{moodle_folder, shared_depth};
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, file_name, has_extension,
-    is_ignored, join, leading,
+    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, MAX_JOURNAL_BYTES, file_name,
+    has_extension, is_ignored, join, leading, may_be_journal,
 };
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -97,6 +97,8 @@ struct Member {
 #[derive(Default)]
 struct Usage {
     bytes: u64,
+    /// The size of the journals and exam files above `MAX_FILE_BYTES`, which have a limit of their own.
+    journal_bytes: u64,
     files: u64,
 }
 
@@ -229,7 +231,12 @@ impl<'n> Unpacker<'n> {
         if member.refusal.is_some() {
             return;
         }
-        if member.size > MAX_FILE_BYTES && !has_extension(&member.path, &ARCHIVE_EXTENSIONS) {
+        let is_long_journal = member.size > MAX_FILE_BYTES && may_be_journal(&member.path);
+        if is_long_journal && member.size <= MAX_JOURNAL_BYTES - usage.journal_bytes {
+            usage.journal_bytes += member.size;
+            self.total_bytes += member.size;
+        } else if member.size > MAX_FILE_BYTES && !has_extension(&member.path, &ARCHIVE_EXTENSIONS)
+        {
             member.refusal = Some(ExamText::TooLarge);
         } else if member.size > MAX_STUDENT_BYTES - usage.bytes {
             member.refusal = Some(ExamText::EntryOverLimit);

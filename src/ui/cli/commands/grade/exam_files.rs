@@ -17,6 +17,7 @@ use super::grading_process::SubprocessGrader;
 use super::student_names::{StudentNames, code_in_name, shared_depth};
 use super::submissions::{
     ARCHIVE_EXTENSIONS, Content, Entry, MAX_FILE_BYTES, Submissions, has_extension, is_hidden,
+    is_long_journal,
 };
 use crate::cli::commands::exam::class_list::ListedStudent;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -293,7 +294,9 @@ pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, Unusab
     if has_extension(&path.to_string_lossy(), &ARCHIVE_EXTENSIONS) {
         return Err(("not-graded", ExamText::Archive.text(lang).to_owned()));
     }
-    if path.metadata().is_ok_and(|metadata| metadata.len() > MAX_FILE_BYTES) {
+    if path.metadata().is_ok_and(|metadata| {
+        metadata.len() > MAX_FILE_BYTES && !is_long_journal(path, metadata.len())
+    }) {
         return Err(("not-graded", ExamText::TooLarge.text(lang).to_owned()));
     }
     let text = read_text_file::read(path)

@@ -2,12 +2,13 @@
 //! folder of the same name.
 
 use std::cmp::Ordering;
-use std::io;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
 use crate::course::embedded_assets::{WORKSPACE_DIR, exercise_ids};
+use crate::course::incident_journal;
 use crate::course::shown_solutions::MARKER_FILE;
 use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::StableSort as _;
@@ -24,6 +25,8 @@ use crate::cli::windows_support::display_path;
 
 /// The size limit for a file that is read. Parsing a file takes many times its size in memory.
 pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
+/// The size limit for a journal or an exam file. Up to 0.13.0, an hour of a request loop added 18 MB to them.
+pub(super) const MAX_JOURNAL_BYTES: u64 = 256 << 20;
 /// How many folders may lie above a file.
 pub(super) const MAX_DEPTH: usize = 16;
 pub(super) const ARCHIVE_EXTENSIONS: [&str; 10] =
@@ -199,11 +202,28 @@ fn file_content(file: &Path, lang: Lang) -> Content {
     let is_archive = has_extension(&file.to_string_lossy(), &ARCHIVE_EXTENSIONS);
     match std::fs::File::open(file).and_then(|opened| opened.metadata()) {
         Err(error) => Content::Unread(describe_io_error(&error, lang)),
-        Ok(metadata) if metadata.len() > MAX_FILE_BYTES && !is_archive => {
+        Ok(metadata)
+            if metadata.len() > MAX_FILE_BYTES
+                && !is_archive
+                && !is_long_journal(file, metadata.len()) =>
+        {
             Content::Unread(ExamText::TooLarge.text(lang).to_owned())
         }
         Ok(_) => Content::File(file.to_owned()),
     }
+}
+
+/// Whether a file's name is that of a journal or of an exam file, which its student may have renamed.
+pub(super) fn may_be_journal(path: &str) -> bool {
+    file_name(path) == incident_journal::FILE || has_extension(path, &["json"])
+}
+
+/// Whether a file is a journal or an exam file within the limit for those.
+pub(super) fn is_long_journal(file: &Path, bytes: u64) -> bool {
+    let mut start = Vec::new();
+    let read = std::fs::File::open(file).and_then(|file| file.take(256).read_to_end(&mut start));
+    let is_exam = read.is_ok() && String::from_utf8_lossy(&start).contains("\"prova.exam/");
+    bytes <= MAX_JOURNAL_BYTES && (is_exam || file.ends_with(incident_journal::FILE))
 }
 
 fn compare_paths(left: &str, right: &str) -> Ordering {
