@@ -43,7 +43,7 @@ crate::texts! {
         Head { tr: "{id} · {title} ({minutes} dk)", en: "{id} · {title} ({minutes} min)" },
         Edit { tr: "dosyanız: {file}", en: "your file: {file}" },
         Passed { tr: "{id}: geçti", en: "{id}: passed" },
-        PassedSeeds { tr: "{id}: geçti ({passed}/{all} deneme)", en: "{id}: passed ({passed}/{all} seed(s))" },
+        PassedSeeds { tr: "{id}: geçti ({passed}/{all} koşu)", en: "{id}: passed ({passed}/{all} seed(s))" },
         Seen { tr: "olan    : {at} anında {seen}", en: "seen    : at {at}: {seen}" },
         SeenPlain { tr: "olan    : {seen}", en: "seen    : {seen}" },
         About { tr: "nesne   : {object}", en: "object  : {object}" },

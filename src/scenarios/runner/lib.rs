@@ -63,6 +63,7 @@ mod parallel_map;
 mod predicate_across_seeds;
 mod predicate_evaluation;
 mod replays;
+mod request_loops;
 mod run;
 #[cfg(test)]
 mod saturation_livelock_tests;
@@ -74,6 +75,7 @@ mod timeline;
 mod unfinished_drains;
 mod variation;
 mod verdict;
+mod write_admission;
 pub mod written_data;
 
 pub use action_journal::{CommandStarts, UserAction, UserActions};
@@ -125,6 +127,7 @@ pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };
 pub use replays::{Interruption, MAX_REPLAYED_EVENTS, Replays};
+pub use request_loops::{compact_steps, expand_steps};
 pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
 pub use runtime::is_bare_word;
@@ -141,3 +144,4 @@ pub use verdict::expectation_subject::{narrow_to_deciding_part, object_of, servi
 pub use verdict::{
     Assumption, Untested, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
 };
+pub use write_admission::{BlockedWrite, END_MARGIN};

@@ -93,6 +93,7 @@ pub(crate) fn default_scenario(
         steps,
         expect,
         bookmarks: Vec::new(),
+        kubeconfig: None,
     }
 }
 
