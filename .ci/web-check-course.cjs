@@ -79,8 +79,10 @@ async function readWithoutEngine(page, base) {
   await page.goto(`${base}03-bir-podun-dogusu.html?held`);
   assert.equal(await page.inputValue("[name=t-kim-kimi]:checked"), "1");
   await page.goto(`${base}01-orkestra-sefi.html?held`);
-  await page.click("#sinama-1-2 label");
+  await page.locator("#sinama-1-2").scrollIntoViewIfNeeded();
+  await page.click("#sinama-1-2 form label");
   await page.reload();
+  await page.locator("#sinama-1-2 form").waitFor();
   assert.equal(await page.locator("#sinama-1-2 :checked").count(), 1, "an unchecked quiz answer survives a reload");
   await page.click("#sinama-1-2 .due");
   await shows(page, "#sinama-1-2 .note", /saved|kaydedildi/);
@@ -172,7 +174,8 @@ async function reloadAndShare(page) {
   await setSheet(page, true);
   await enter(page, "kubectl create cm mine --from-literal 'a=<img src=x>'");
   await prints(page, "configmap/mine created");
-  if (isPhone(page)) await page.locator("#terminal.wrapped + #keys button").first().click();
+  // A table has ended the wrapping of long lines. Two presses make that the reader's own choice.
+  for (const selector of isPhone(page) ? ["#terminal:not(.wrapped)", "#terminal.wrapped"] : []) await page.locator(`${selector} + #keys button`).first().click();
   const before = await page.locator(".shown").boundingBox();
   await page.reload();
   await prints(page, "configmap/mine created");
@@ -235,7 +238,8 @@ async function solveExercise(page) {
   await page.locator("#task > .actions button").first().waitFor();
   assert.ok(await option.isChecked(), "an answer that was not yet checked survives a reload");
   await checkSizes(page);
-  await page.evaluate(() => history.go(-3));
+  // On a phone, the workbench of the first exercise has an entry of its own.
+  await page.evaluate((steps) => history.go(steps), isPhone(page) ? -4 : -3);
   await shows(page, ".alistirma .badge", "✓");
 }
 
@@ -407,13 +411,10 @@ async function sitExam(page, program) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-exam-"));
   /** @param {string} line */
   const prova = (line) => execFileSync(program, line.split(" "), { cwd: folder, encoding: "utf8", stdio: "pipe", env: { ...process.env, XDG_DATA_HOME: folder } });
-  let address = "";
   const handIn = async () => {
-    await page.click("#parts > button:last-of-type");
-    address = await page.getAttribute(`#receipt a:not([href="${address}"])`, "href") ?? "";
-    const file = await page.evaluate(async (blob) => (await fetch(blob)).text(), address);
-    fs.mkdirSync(path.join(folder, "in"), { recursive: true });
-    fs.writeFileSync(path.join(folder, "in", await page.innerText("#receipt a")), file);
+    const [file] = await Promise.all([page.waitForEvent("download"), page.click("#parts > button:last-of-type")]);
+    await shows(page, "#receipt .good", file.suggestedFilename());
+    await file.saveAs(path.join(folder, "in", file.suggestedFilename()));
     const [student] = JSON.parse(prova("grade in --exam codes.csv --json")).students;
     return [student.result, student.parts[0].result, student.points];
   };
@@ -494,4 +495,4 @@ async function takeCourse(visitor, base, program) {
   await other.context().close();
 }
 
-module.exports = { takeCourse, useCards };
+module.exports = { EXAM_REPAIR, takeCourse, useCards };

@@ -28,9 +28,9 @@ async function edit(page, line) {
 }
 
 /** @param {Tab} page @param {string} label @param {string} comment */
-async function findUnsaved(page, label, comment) {
+async function findKept(page, label, comment) {
   await page.click("#tab-editor");
-  await page.locator("#editor .files button", { hasText: `${label} (unsaved)` }).last().click();
+  await page.locator("#editor .files button", { hasText: `${label} (kept)` }).last().click();
   await editorShows(page, comment);
 }
 
@@ -63,17 +63,17 @@ async function interruptEditors(page, chapter) {
   await page.click("#editor .bar .due");
   // kubectl reopens the text with the error at its top, and gives up if it is saved unchanged.
   await editorShows(page, "error parsing");
-  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.includes("unsaved") && localStorage[key].includes("error parsing")));
+  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.includes(".eski") && localStorage[key].includes("error parsing")));
   await page.click("#editor .bar .due");
   await page.locator("#notice", { hasText: "kubectl-edit.yaml" }).waitFor();
   await edit(page, "kubectl edit configmap fiyat");
   await editorShows(page, "error parsing");
   await type(page, "before-the-reload");
   await page.reload();
-  await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor();
-  await findUnsaved(page, "kubectl-edit.yaml", "before-the-reload");
-  await page.locator("#editor .bar button", { hasText: "Discard" }).click();
-  await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor({ state: "detached" });
+  await page.locator("#editor .files button", { hasText: "(kept)" }).waitFor();
+  await findKept(page, "kubectl-edit.yaml", "before-the-reload");
+  await page.locator("#editor .bar button", { hasText: "Delete" }).click();
+  await page.locator("#editor .files button", { hasText: "(kept)" }).waitFor({ state: "detached" });
 }
 
 /** A rejected edit that is then repaired leaves no unsaved text. @param {Tab} page @param {string} chapter */
@@ -88,7 +88,7 @@ async function repairEdit(page, chapter) {
   await page.keyboard.insertText("{apiVersion: v1, kind: ConfigMap, metadata: {name: fiyat, namespace: default}}");
   await page.click("#editor .bar .due");
   await prints(page, "configmap/fiyat edited");
-  await page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes("unsaved") && localStorage[key].includes("ConfigMap")));
+  await page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes(".eski") && localStorage[key].includes("ConfigMap")));
 }
 
 /** Two scenes of a chapter share its files. @param {Tab} page @param {Tab} other @param {string} chapter */
@@ -97,26 +97,32 @@ async function shareChapterFile(page, other, chapter) {
   await other.locator(".dosya button", { hasText: "Edit" }).click();
   await editorShows(other, "before-the-button");
   await type(other, "not-saved");
-  await type(page, "saved-first");
+  await editorShows(page, "not-saved");
+  // The shell saves the draft, which the tabs share. The next one then lapses by a command.
   await page.click("#tab-shell");
+  await page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes("/drafts/")));
+  await type(other, "lapses");
+  await page.locator("#terminal textarea").pressSequentially("sed -i s/not-saved/saved-first/ fiyat.yaml\n");
   await editorShows(other, "saved-first");
-  await findUnsaved(other, "fiyat.yaml", "not-saved");
+  await findKept(other, "fiyat.yaml", "lapses");
   await edit(page, "nano fiyat.yaml");
   await type(page, "from-nano");
   await other.locator("#editor .files button", { hasText: /^fiyat.yaml$/ }).click();
   await editorShows(other, "saved-first");
   await type(other, "saved-meanwhile");
   await other.click("#tab-shell");
-  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.includes("workbench-files") && localStorage[key].includes("saved-meanwhile")));
+  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.startsWith("prova:file:.prova/files/") && localStorage[key].includes("saved-meanwhile")));
   // The page hears of the file through its engine, and shows no sign of that while nano is open.
   await page.waitForTimeout(2000);
   await page.click("#editor .bar .due");
-  await findUnsaved(page, "fiyat.yaml", "saved-meanwhile");
+  await findKept(page, "fiyat.yaml", "saved-meanwhile");
   await page.click("#notice button:last-child");
   await page.click("#tab-cluster");
   await page.click("#rewind");
-  await page.locator("#notice", { hasText: "unsaved text" }).waitFor();
-  await findUnsaved(page, "fiyat.yaml", "from-nano");
+  await page.locator("#notice", { hasText: "started over" }).waitFor();
+  await page.click("#tab-editor");
+  await page.locator("#editor .files button", { hasText: /^fiyat.yaml$/ }).click();
+  await editorShows(page, "from-nano");
 }
 
 /** @param {Tab} page @param {Tab} other @param {string} exercise */
@@ -131,12 +137,12 @@ async function shareDraft(page, other, exercise) {
   for (const comment of ["second-tab", "first-tab"]) await editorShows(page, comment);
   // A tab gets no event for its own write, so this stands for one whose event is still on its way.
   await page.evaluate(() => {
-    const key = Object.keys(localStorage).find((name) => name.startsWith("prova:page:draft:01-a")) ?? "";
+    const key = Object.keys(localStorage).find((name) => name.startsWith("prova:file:.prova/drafts/alistirmalar/01-a")) ?? "";
     localStorage.setItem(key, localStorage[key].replace("second-tab", "not-yet-seen"));
   });
   await page.locator(".cm-content").press("#");
-  await findUnsaved(page, "bilet.yaml", "not-yet-seen");
-  assert.equal(await page.locator("#editor .files button", { hasText: "(unsaved)" }).count(), 1);
+  await findKept(page, "bilet.yaml", "not-yet-seen");
+  assert.equal(await page.locator("#editor .files button", { hasText: "(kept)" }).count(), 1);
 }
 
 /** @param {Tab} page @param {string} chapter */

@@ -107,7 +107,12 @@
     yuklenen ??= new Promise((oldu) => {
       const betik = document.createElement("script");
       betik.src = new URL("theme/dizin.js", kok);
-      betik.onload = oldu;
+      betik.onload = () => oldu(true);
+      betik.onerror = () => {
+        // The next key press tries again.
+        yuklenen = null;
+        oldu(false);
+      };
       document.head.append(betik);
     });
     return yuklenen;
@@ -115,47 +120,85 @@
   // Aranan sözlerin en çoğunu taşıyan cümle ve bulunduğu başlık.
   const cumle = (sayfa, sorgu) => {
     const aranan = anlamlar(indexed(sorgu), arama_dizini.terms).flat();
+    const typed = katla(sozler(indexed(sorgu)).join(" "));
     let en = { puan: 0 };
     for (const [yer, baslik, metin] of arama_metni[sayfa.page] || []) {
+      // The heading of a glossary's row is its term in both languages.
+      const terms = baslik.includes(" · ") ? baslik.split(" · ") : [];
+      if (terms.some((term) => katla(sozler(indexed(term)).join(" ")) === typed)) return { yer, baslik, soz: metin };
       for (const soz of metin.split(/\n|(?<=[.!?:]) (?=\p{Lu})/u)) {
-        const burada = sozler(indexed(soz));
-        if (burada.length < 4) continue;
+        const burada = sozler(indexed(`${terms.join(" ")} ${soz}`));
+        if (burada.length < 4 && terms.length === 0) continue;
         const toplam = aranan.reduce((hep, bir) => hep + Math.max(0, ...burada.map((o) => uyar(bir, o))), 0);
         if (toplam > en.puan) en = { puan: toplam, yer, baslik, soz };
       }
     }
     return en;
   };
-  const goster = async () => {
-    await yukle();
-    const sorgu = kutu.value;
-    yer.replaceChildren();
-    if (sozler(sorgu).length === 0) return;
-    const bulunan = bul(arama_dizini, sorgu).slice(0, 8);
-    const baslik = document.createElement("p");
-    const [none, pages] = english
-      ? ["No page has it.", bulunan.length === 1 ? "page" : "pages"]
-      : ["Hiçbir sayfada bulunamadı.", "sayfa"];
-    baslik.textContent = bulunan.length === 0 ? none : `${bulunan.length} ${pages}`;
-    const liste = document.createElement("ul");
-    for (const sayfa of bulunan) {
-      const bag = document.createElement("a");
-      bag.href = new URL(sayfa.page, kok);
-      bag.textContent = sayfa.title;
-      const satir = document.createElement("li");
-      satir.append(bag);
-      const { yer: id, baslik: ad, soz } = cumle(sayfa, sorgu);
-      if (soz) {
-        if (id) bag.href += `#${id}`;
-        if (ad) bag.textContent += ` › ${ad}`;
-        satir.append(Object.assign(document.createElement("p"), { textContent: soz }));
-      }
-      liste.append(satir);
-    }
-    yer.append(baslik, liste);
+  const PAGES_SHOWN = 8;
+  /** So much of a sentence tells it from the others of its section. */
+  const QUOTE_LENGTH = 60;
+  const make = (tag, properties, ...children) => {
+    const element = Object.assign(document.createElement(tag), properties);
+    element.append(...children);
+    return element;
   };
-  kutu.addEventListener("input", goster);
+  const close = () => yer.replaceChildren();
+  /** Opens the folds around the found sentence, and scrolls to it. */
+  const land = (address) => {
+    const squeeze = (text) => text.replace(/\s/g, "");
+    const quote = squeeze(address.searchParams.get("hit") ?? "");
+    const section = document.getElementById(decodeURIComponent(address.hash.slice(1)));
+    const isBelow = (node) => !section || node.contains(section) || section.compareDocumentPosition(node) & Node.DOCUMENT_POSITION_FOLLOWING;
+    const blocks = [...document.querySelectorAll("main :is(p, li, tr, pre, label, summary, legend, figcaption, h3)")];
+    const target = blocks.find((node) => quote && isBelow(node) && squeeze(node.textContent).includes(quote)) ?? section;
+    if (!target) return;
+    for (let fold = target.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+    document.querySelector(".hit")?.classList.remove("hit");
+    target.classList.add("hit");
+    (target.offsetParent ? target : section)?.scrollIntoView({ block: "center" });
+  };
+  const drawResult = (sayfa, sorgu) => {
+    const { yer: id, baslik: ad, soz } = cumle(sayfa, sorgu);
+    const address = new URL(sayfa.page, kok);
+    if (id) address.hash = id;
+    if (soz) address.searchParams.set("hit", [...soz].slice(0, QUOTE_LENGTH).join(""));
+    const bag = make("a", { href: address }, ad ? `${sayfa.title} › ${ad}` : sayfa.title);
+    bag.onclick = (event) => {
+      if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+      // The list is gone by the time the browser would follow the link.
+      event.preventDefault();
+      close();
+      kutu.blur();
+      if (address.pathname === location.pathname) land(address);
+      else location.assign(address);
+    };
+    return make("li", {}, bag, ...(soz ? [make("p", {}, soz)] : []));
+  };
+  const goster = async (limit = PAGES_SHOWN) => {
+    const isLoaded = await yukle();
+    const sorgu = kutu.value;
+    if (sozler(sorgu).length === 0) return close();
+    const bulunan = isLoaded ? bul(arama_dizini, sorgu) : [];
+    const [none, failed, pages, all, closing] = english
+      ? ["No page has it.", "The search could not be loaded. Press Enter to try again.", bulunan.length === 1 ? "page" : "pages", "Show all", "Close"]
+      : ["Hiçbir sayfada bulunamadı.", "Arama yüklenemedi. Yeniden denemek için Enter’a basın.", "sayfa", "Tümünü göster", "Kapat"];
+    const button = (text, onclick) => make("button", { type: "button", className: "button", onclick }, text);
+    const count = bulunan.length > 0 ? `${bulunan.length} ${pages}` : isLoaded ? none : failed;
+    const liste = make("ul", {}, ...bulunan.slice(0, limit).map((sayfa) => drawResult(sayfa, sorgu)));
+    yer.replaceChildren(make("p", {}, count, button(closing, close)), liste, ...(bulunan.length > limit ? [button(all, () => goster(Infinity))] : []));
+  };
+  kutu.onfocus = null;
+  kutu.addEventListener("input", () => goster());
+  kutu.addEventListener("focus", () => goster());
   kutu.form.addEventListener("submit", (olay) => { olay.preventDefault(); goster(); });
+  addEventListener("keydown", ({ key }) => key === "Escape" && close());
+  addEventListener("click", (event) => event.composedPath().some((node) => node === yer || node === kutu.form) || close());
+  const arrival = new URL(location.href);
+  if (arrival.searchParams.has("hit")) {
+    history.replaceState(history.state, "", arrival.pathname + arrival.hash);
+    land(arrival);
+  }
   // Bu betik yüklenirken yazılmış olanlar.
-  goster();
+  if (document.activeElement === kutu || kutu.value && !arrival.searchParams.has("hit")) goster();
 })();

@@ -1,11 +1,10 @@
-// The dashboard's files in the page: the editor, dropping and pasting, export and import.
+// The dashboard's files in the page: the editor, dropping and pasting, and the list of the workspace.
 "use strict";
-(globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, storage, frame, focus, playIfOpened }) => {
-  const BYTES_MAX = 64 << 20;
-  /** The signatures of a zip file's directory entry and of its end, and the ID of the extended timestamp. */
-  const ZIP_ENTRY = 0x02014b50;
-  const ZIP_END = 0x06054b50;
-  const ZIP_TIMESTAMP = 0x5455;
+(globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, frame, focus, playIfOpened }) => {
+  const { workspace, archive } = Prova;
+  const { shortName, upload } = archive;
+  /** The workspace's folder for the files that were dropped, or written at the prompt. */
+  const OWN = ".prova/files/dashboard/";
   /** The manifest that the reader types. */
   const TYPED = "manifest.yaml";
   const EXAMPLE = `apiVersion: apps/v1
@@ -26,96 +25,41 @@ spec:
         - name: web
           image: nginx:1.27
 `;
-  const shortName = (name) => name.split("/").pop();
-  /** CodeMirror and the zip library, which are loaded on first use. */
+  /** CodeMirror, which is loaded on first use. */
   const tools = () => Prova.load("editor.js").then(() => Prova.editorTools);
   const failed = (error) => message({ text: `${words.unreadable} ${error.message}`, bad: true });
 
-  const download = (name, content) => {
-    const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
-    make("a", { href, download: name }).click();
-    setTimeout(() => URL.revokeObjectURL(href), 60_000);
-  };
-
-  /** A zip entry's options for the time of a file. `prova grade` treats a date in 1980 as unknown. */
-  const zipTime = (millis) => {
-    if (millis === null) return { mtime: new Date(1980, 0, 2) };
-    // An entry's own date is local time. This extra field adds the time in UTC, which compares with that of any file.
-    const field = new DataView(new ArrayBuffer(5));
-    field.setUint8(0, 1);
-    field.setUint32(1, millis / 1000, true);
-    return { mtime: new Date(millis), extra: { [ZIP_TIMESTAMP]: new Uint8Array(field.buffer) } };
-  };
-
-  /** The times of a zip file's entries, in the order of its central directory. The zip library does not report them. */
-  const zipTimes = (bytes) => {
-    const data = new DataView(bytes.buffer);
-    const short = (at) => data.getUint16(at, true);
-    const long = (at) => data.getUint32(at, true);
-    let end = bytes.length - 22;
-    while (long(end) !== ZIP_END) end--;
-    const times = [];
-    // In a Zip64 file, the offset of the directory may be a placeholder. Its times are then unknown.
-    for (let at = long(end + 16); at < end && long(at) === ZIP_ENTRY;) {
-      const [clock, date] = [short(at + 12), short(at + 14)];
-      let time = new Date(1980 + (date >> 9), ((date >> 5) & 15) - 1, date & 31, clock >> 11, (clock >> 5) & 63, (clock & 31) * 2);
-      const fields = at + 46 + short(at + 28);
-      const fieldsEnd = fields + short(at + 30);
-      for (let field = fields; field + 9 <= fieldsEnd; field += 4 + short(field + 2)) {
-        if (short(field) === ZIP_TIMESTAMP && bytes[field + 4] & 1) time = new Date(long(field + 5) * 1000);
-      }
-      times.push(time.getFullYear() > 1980 && time.getFullYear() < 2100 ? time.getTime() : null);
-      at = fieldsEnd + short(at + 32);
-    }
-    return times;
-  };
-
-  const upload = (name, content) => new Promise((resolve, reject) => {
-    const reader = new FileReader();
-    reader.onload = () => resolve({ name, bytes: reader.result.split(",")[1] ?? "" });
-    reader.onerror = () => reject(new Error(name));
-    reader.readAsDataURL(new Blob([content]));
-  });
-
-  const unzip = async (file) => {
-    let room = BYTES_MAX;
-    const names = [];
-    const filter = ({ name, originalSize }) => {
-      names.push(name);
-      if (/\/$|(^|\/)(__MACOSX\/|target\/|lock$)/.test(name)) return false;
-      if ((room -= originalSize) < 0) throw new Error(`${file.name}. ${words.tooLarge}`);
-      return true;
-    };
-    const archive = new Uint8Array(await file.arrayBuffer());
-    const entries = (await tools()).unzipSync(archive, { filter });
-    const times = zipTimes(archive);
-    names.forEach((name, place) => entries[name] && storage.importedTimes.set(new TextDecoder().decode(entries[name]), times[place] ?? null));
-    return Promise.all(Object.entries(entries).map(([name, bytes]) => upload(name, bytes)));
-  };
-
   /** Hands files to the engine. An archive is always an import. */
   const add = async (files, purpose) => {
-    if (files.reduce((sum, file) => sum + file.size, 0) > BYTES_MAX) return message({ text: words.tooLarge, bad: true });
-    const isZip = (file) => /\.zip$/i.test(file.name);
+    if (files.reduce((sum, file) => sum + file.size, 0) > archive.BYTES_MAX) return message({ text: archive.TOO_LARGE, bad: true });
+    const isImport = (file) => /\.zip$|^exam-.*\.json$/i.test(file.name);
+    if (files.some(isImport)) await archive.importWork(host, files.filter(isImport));
     try {
-      const plain = await Promise.all(files.filter((file) => !isZip(file)).map((file) => upload(file.name, file)));
-      const imported = (await Promise.all(files.filter(isZip).map(unzip))).flat().concat(purpose === "import" ? plain : []);
-      if (imported.length > 0) await send({ import: imported });
-      if (plain.length > 0 && purpose !== "import") await playIfOpened(() => send({ add: { files: plain, purpose } }));
+      const plain = await Promise.all(files.filter((file) => !isImport(file)).map((file) => upload(file.name, file)));
+      if (plain.length > 0) await playIfOpened(() => send({ add: { files: plain, purpose } }));
     } catch (error) {
       failed(error);
-    } finally {
-      storage.importedTimes.clear();
     }
   };
+
+  const tellKept = (version, word = words.kept) => message({ text: `${word} ${shortName(version)}`, topic: "kept", action: [words.work, showWork] });
 
   // What the editor holds. `kind` is "exercise", "stored", "own" (to be run) or "object" (kubectl edit).
   let open = null;
   let view = null;
   const current = () => open.files[$("editor-file").selectedIndex];
-  const textOf = (file) => (file === open.shown ? view.state : file.state)?.doc.toString() ?? file.text;
+  const textOf = (file) => (file === open.shown ? view.state : file.state)?.doc.toString() ?? file.draft;
   const isChanged = (file) => textOf(file) !== file.text.replaceAll("\r\n", "\n");
-  const hasChanges = () => open?.files.some(isChanged) ?? false;
+  /** A file as its draft knows it. */
+  const sourceOf = ({ path, text }) => ({ path, text, given: !workspace.files.has(path) });
+
+  /** Stores what was typed. For a waiting command that is a kept version, which goes once the command has the text. */
+  const keepTyped = (file, text = textOf(file)) => {
+    if (file.readonly) return;
+    if (open.kind !== "object") return workspace.keepDraft(sourceOf(file), isChanged(file) ? text : file.text);
+    if (file.version) workspace.write({ [file.version]: null });
+    file.version = text === file.text ? null : workspace.keep(file.path, text);
+  };
 
   const label = () => open.files.forEach((file, place) => {
     const note = file.readonly ? ` (${words.readonly})` : isChanged(file) ? " •" : "";
@@ -155,12 +99,15 @@ spec:
     const file = (open.shown = current());
     $("problems").replaceChildren();
     view.setState(file.state ?? Prova.editorTools.state({
-      text: file.text,
+      text: file.draft,
       name: shortName(file.name),
       readonly: file.readonly,
       lint: (doc) => lint(file, doc),
       onSave: save,
-      onChange: label,
+      onChange: () => {
+        keepTyped(file);
+        label();
+      },
     }));
     label();
   };
@@ -171,22 +118,32 @@ spec:
     focus();
   };
 
-  /** False if the reader keeps the editor for its unsaved changes. */
   const close = () => {
-    if (hasChanges() && !confirm(words.discard)) return false;
-    // The text as it was makes kubectl cancel the edit.
-    if (open?.kind === "object") send({ edited: open.files[0].text });
+    if (open?.kind === "object") {
+      // The text as it was makes kubectl cancel the edit.
+      send({ edited: open.files[0].text });
+      if (open.files[0].version) tellKept(open.files[0].version);
+    }
     if (open) hide();
-    return true;
+  };
+
+  /** Gives a file its name in the workspace, and the text of its draft. */
+  const withDraft = (kind, { name, ...rest }) => {
+    const file = { name, path: kind === "exercise" || kind === "stored" || name === TYPED ? name : OWN + name.replace("./", ""), ...rest };
+    if (kind === "object" || file.readonly) return { ...file, draft: file.text };
+    const lapsed = workspace.setLapsedDraftAside(sourceOf(file));
+    if (lapsed) tellKept(lapsed);
+    return { ...file, draft: workspace.textOf(sourceOf(file)) };
   };
 
   const edit = async (kind, name, files) => {
     const isOpen = open?.kind === kind && kind === "exercise" && open.files.some((file) => file.name === name);
     if (!isOpen) {
       const loaded = await tools().catch(failed);
-      if (!loaded || !close()) return kind === "object" && send({ edited: files[0].text });
+      if (!loaded) return kind === "object" && send({ edited: files[0].text });
+      close();
       view ??= loaded.view($("editor-text"));
-      open = { kind, files, shown: null, exercise: frame()?.exercise };
+      open = { kind, files: files.map((file) => withDraft(kind, file)), shown: null, exercise: frame()?.exercise };
       $("editor-file").replaceChildren(...files.map(() => make("option")));
       $("editor-save").textContent = { exercise: words.save, own: words.run }[kind] ?? words.store;
       $("editor-apply").hidden = kind !== "own" || !frame()?.run || name.endsWith(".ron");
@@ -202,39 +159,38 @@ spec:
     const saved = files.filter((file) => !file.readonly && (file === shown || isChanged(file)));
     for (const file of saved) {
       const text = textOf(file);
-      // A repaired file may be a dump with secrets. It is not stored, so its changes still count as unsaved.
-      if (kind !== "own" || file.isStored) file.text = text;
-      if (kind === "object") send({ edited: text });
-      else if (kind === "own") {
-        if (file.isStored) {
-          storage.write({ [file.name]: text });
-          send({ stored: { name: file.name, text, conflict: false } });
-        }
-        add([new File([text], file.name)], purpose === "apply" ? purpose : "open");
-      } else {
-        // Stored at once: grading it may take long, or stop the engine.
-        storage.write({ [file.name]: text });
-        send({ save: { name: file.name, text } });
+      if (kind === "object") {
+        keepTyped(file, file.text);
+        send({ edited: text });
+        continue;
       }
+      file.text = text;
+      // Stored at once: grading it may take long, or stop the engine. The engine stores a dropped file, without a dump's secrets.
+      if (kind !== "own" || file.name === TYPED) workspace.write({ [file.path]: text });
+      keepTyped(file);
+      if (kind === "own") add([new File([text], file.name)], purpose === "apply" ? purpose : "open");
+      else send({ save: { name: file.name, text } });
     }
     if (kind === "object") hide();
     else label();
   };
 
-  const editTyped = () => edit("own", TYPED, [{ name: TYPED, text: storage.files.get(TYPED) ?? EXAMPLE, isStored: true }]);
+  const editTyped = () => edit("own", TYPED, [{ name: TYPED, text: workspace.files.get(TYPED) ?? EXAMPLE }]);
 
   /** Opens a text that could not be loaded, unless it comes from the editor. */
   const repair = (name, text) => open?.shown?.name !== name && edit("own", name, [{ name, text }]);
 
-  /** Follows a file that the dashboard or another tab has written. Unsaved changes stay. */
-  const changed = (name, text, isForeign) => {
-    const file = open?.files.find((one) => one.name === name && (open.kind !== "own" || one.isStored));
-    if (!file || text === null || text === file.text) return;
-    const isEdited = isChanged(file);
-    if (isEdited && isForeign) storage.forget(name);
-    file.text = text;
-    if (!isEdited && file === open.shown) view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text } });
-    else if (!isEdited) file.state = null;
+  /** Follows a file or a draft that the dashboard or another tab has written. */
+  const changed = (name) => {
+    const file = open?.kind !== "object" && open?.files.find(({ path }) => name === path || name === workspace.DRAFTS + path);
+    if (!file) return;
+    // The stored copy of a dump lacks its secrets.
+    if (open.kind !== "own" || file.name === TYPED) file.text = workspace.files.get(file.path) ?? file.text;
+    const lapsed = workspace.setLapsedDraftAside(sourceOf(file));
+    if (lapsed) tellKept(lapsed);
+    file.draft = workspace.textOf(sourceOf(file));
+    if (file !== open.shown) file.state = null;
+    else if (textOf(file) !== file.draft.replaceAll("\r\n", "\n")) view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: file.draft } });
     label();
   };
 
@@ -245,58 +201,34 @@ spec:
   /** The editor closes when its exercise is left or has just been solved, unless it has unsaved changes. */
   const follow = ({ exercise }, isJustSolved) => open?.kind === "exercise" && (isJustSolved || open.exercise !== exercise) && !hasRealChanges() && hide();
 
-  const exportAll = async () => {
-    const loaded = await tools().catch(failed);
-    const entries = [...storage.files].map(([name, text]) => [name, [new TextEncoder().encode(text), zipTime(storage.savedAt(name))]]);
-    if (!loaded) return;
-    download(words.archive, loaded.zipSync(Object.fromEntries(entries)));
-    // The dialog would hide the warning about solved exercises that no longer pass.
-    if ((await send("export"))?.outputs.some((output) => output.do === "message")) $("files-dialog").close();
+  const opener = (name) => {
+    // A session without steps would show its empty cluster at 0 s.
+    if (name.startsWith(".prova/oturum")) return () => playIfOpened(() => send({ link: { fragment: `session=${shortName(name)}`, anyway: false } }), true);
+    const path = name.replace(workspace.DRAFTS, "");
+    const text = workspace.files.get(path);
+    if (path === TYPED) return editTyped;
+    if (text === undefined || workspace.originalOf(path)) return undefined;
+    if (path.startsWith(OWN)) return () => edit("own", path.slice(OWN.length), [{ name: path.slice(OWN.length), text }]);
+    return path.startsWith("alistirmalar/") ? () => edit("stored", path, [{ name: path, text }]) : undefined;
   };
 
-  /** A session names its files as seen from its folder. */
-  const openSession = async (name) => {
-    const file = await upload(name.replace(/(\.ron)?(\.\w+(-\d+)?)?$/, ".ron"), storage.files.get(name));
-    return send({ add: { files: [file], purpose: "open" } });
+  const host = {
+    contents: async () => (await send("contents"))?.outputs.find((output) => output.do === "contents"),
+    checkExport: () => send("export"),
+    importFiles: (files) => send({ import: files }),
+    restoreExam: (name) => send({ restore_exam: { name } }),
+    tell: (text) => message({ text, topic: "work" }),
+    opener,
   };
-
-  const list = () => {
-    const row = ([name, text]) => {
-      const button = (word, onclick) => make("button", { type: "button", textContent: word, ariaLabel: `${word}: ${name}`, onclick });
-      const isSession = name.startsWith(".prova/oturum");
-      const isProgress = name.startsWith(".prova/") && !isSession;
-      const opens = button(words.open, async () => {
-        $("files-dialog").close();
-        if (name === TYPED) return editTyped();
-        if (!isSession) return edit("stored", name, [{ name, text }]);
-        openSession(name);
-      });
-      const removes = button(words.remove, () => {
-        if (!confirm(`${words.reallyRemove}\n${name}`)) return;
-        storage.write({ [name]: null });
-        send({ stored: { name, text: null, conflict: false } });
-        list();
-        $("export").focus();
-      });
-      return make("li", {}, make("code", { textContent: name }), ...(isProgress ? [] : [opens]),
-        button(words.download, () => download(shortName(name), text)), ...(isProgress ? [] : [removes]));
-    };
-    const own = [...storage.files].filter(([name]) => !/\/(text\.md|revision\.txt)$/.test(name));
-    const rows = own.sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true })).map(row);
-    $("stored").replaceChildren(...(rows.length > 0 ? rows : [make("li", { textContent: words.nothing })]));
-    $("export").disabled = rows.length === 0;
-  };
+  const showWork = () => archive.showWork(host);
+  const exportAll = () => archive.exportWork(host, true).catch(failed);
 
   $("editor-file").onchange = show;
   $("editor-save").onclick = () => save();
   $("editor-apply").onclick = () => save("apply");
   $("editor-close").onclick = close;
-  $("export").onclick = exportAll;
   $("open").onclick = () => $("open-dialog").showModal();
-  $("files").onclick = () => {
-    list();
-    $("files-dialog").showModal();
-  };
+  $("files").onclick = showWork;
   $("write").onclick = () => {
     $("open-dialog").close();
     editTyped();
@@ -345,5 +277,5 @@ spec:
     }
   });
 
-  return { edit, repair, download, changed, follow, exportAll, hasChanges, openSession };
+  return { edit, repair, changed, follow, exportAll, tellKept };
 };

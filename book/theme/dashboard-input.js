@@ -6,7 +6,7 @@
   const KEYS = { Enter: "Enter", Escape: "Esc", Tab: "Tab", Backspace: "Backspace", Delete: "Delete", ArrowUp: "up",
     ArrowDown: "down", ArrowLeft: "left", ArrowRight: "right", PageUp: "PgUp", PageDown: "PgDn", Home: "Home", End: "End" };
   /** The control keys of the kubectl prompt. All others stay with the browser. */
-  const EDITING = "acekuw";
+  const EDITING = "acegkruwy";
   let afterEscape = false;
 
   const keyOf = (event) => {
@@ -14,6 +14,9 @@
     const isAltGr = event.getModifierState("AltGraph") || (event.ctrlKey && event.altKey);
     const isLetter = [...event.key].length === 1;
     if (event.metaKey || event.isComposing) return null;
+    // On macOS, Alt changes the letter, so the key is known by its place.
+    const wordMove = event.altKey ? { KeyB: "left", KeyF: "right" }[event.code] : event.ctrlKey && { ArrowLeft: "left", ArrowRight: "right" }[event.key];
+    if (wordMove && !isAltGr && frame()?.prompt) return { key: `ctrl+${wordMove}` };
     if (event.ctrlKey && !isAltGr) {
       const isOurs = frame()?.prompt && isLetter && EDITING.includes(event.key) && getSelection().isCollapsed;
       return isOurs ? { key: `ctrl+${event.key}` } : null;

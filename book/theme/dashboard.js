@@ -44,11 +44,13 @@
   let isFromLink = false;
   let isNavigating = false;
   let shownPlace = "";
-  /** The stored session that holds the reader's changes, and the number of its run. */
-  let session = null;
   let downloaded = {};
   Prova.onLoading((loading) => (downloaded = loading));
   let [tickTimer, addressTimer] = [0, 0];
+  const cancelAddress = () => {
+    clearTimeout(addressTimer);
+    addressTimer = 0;
+  };
 
   /** Shows a message until it is closed, or replaced by the next one of its `topic`. */
   const message = ({ text, bad = false, topic = "engine", action = null }) => {
@@ -66,13 +68,15 @@
   const dismiss = (topic) => all(`#messages > [data-topic=${topic}]`).forEach((box) => box.remove());
 
   let hasWarned = false;
-  const storage = Prova.Storage({
+  const { workspace } = Prova;
+  workspace.watch({
     onChange: (stored) => {
-      files.changed(stored.name, stored.text, true);
-      send({ stored });
+      // The editor may be in the middle of the change.
+      queueMicrotask(() => files.changed(stored.name));
+      if (!workspace.isPageFile(stored.name)) send({ stored });
     },
-    onAside: (name) => message({ text: `${words.aside} ${name}`, topic: "aside" }),
-    onFailure: (fails) => {
+    onConflict: (version) => files.tellKept(version, words.conflict),
+    onStored: (fails) => {
       if (!fails) dismiss("storage");
       else if (!hasWarned) message({ text: words.unstored, bad: true, topic: "storage", action: [words.export, files.exportAll] });
       hasWarned = fails;
@@ -188,22 +192,23 @@
     $("share-dialog").showModal();
   };
 
-  /** The overview, lesson, exercise or scenario of an address, without the moment in it. */
-  const placeOf = (fragment) => (/\b(exercise|quiz|lesson)=[^&]*/.exec(fragment) ?? /\bscenario=[^&]*/.exec(fragment))?.[0] ?? fragment;
+  /** The overview, lesson, exercise, session or scenario of an address, without the moment in it. */
+  const placeOf = (fragment) => (/\b(exercise|quiz|lesson|session)=[^&]*/.exec(fragment) ?? /\bscenario=[^&]*/.exec(fragment))?.[0] ?? fragment;
   /** The current history entry as Back should find it. Null until the engine has named its address. */
   let entry = null;
 
   const showAddress = ({ fragment }) => {
     if (isNavigating) return;
     // A link that could not be opened stays, to be looked at or copied.
-    if (all("#messages > [data-topic=engine]").length > 0 || location.hash.slice(1) !== address) return;
+    const isRefused = all("#messages > [data-topic=engine]").length > 0 && !fragment.startsWith("session=");
+    if (isRefused || location.hash.slice(1) !== address) return;
     // So does one to a run that has no address of its own.
     if (fragment === "home" && frame?.run && isFromLink) fragment = address;
     isFromLink &&= Boolean(frame?.run);
     const url = `${location.href.split("#")[0]}${fragment && `#${fragment}`}`;
     // The current lesson has an empty address, which no longer leads to it once the reader has left.
-    const kept = !fragment && frame?.chapter ? { lesson: frame.chapter } : history.state?.session ? history.state : null;
-    // A run with the reader's manifests has the address of the overview.
+    const kept = !fragment && frame?.chapter ? { lesson: frame.chapter } : null;
+    // A run that is too large to store has the address of the overview.
     const isSameRun = entry?.run === frame?.run?.number;
     const isOtherPlace = placeOf(fragment) === placeOf(address) ? fragment === "home" && !isSameRun : !(isSameRun && frame?.run);
     if (entry && isOtherPlace) {
@@ -215,26 +220,12 @@
     for (const twin of [$("twin"), $("twin-too")]) twin.hash = address;
   };
 
-  /** The address cannot hold the reader's manifests, so the history entry names the stored session. */
-  let remembered = 0;
-  const rememberSession = (writes) => {
-    const name = Object.keys(writes).find((own) => own.startsWith(".prova/oturum") && writes[own]);
-    if (name) session = { name, run: frame?.run?.number };
-    if (!session || (state.seeking && !name) || location.hash.slice(1) !== address) return;
-    if (!frame?.run || frame.exercise || frame.chapter || session.run !== frame.run.number) session = null;
-    // Browsers limit how often the history may change.
-    if (session && !name && performance.now() - remembered < 450) return;
-    remembered = performance.now();
-    history.replaceState(session && { session: session.name, share: frame.run.share }, "");
-    if (session && entry?.run === session.run) entry.kept = history.state;
-  };
-
   const OUTPUTS = {
     message: ({ text, bad, anyway }, topic) => message({ text, bad, topic, action: anyway && [words.anyway, () => send({ link: { fragment: anyway, anyway: true } })] }),
     edit: ({ name, files: own }) => files.edit("exercise", name, own),
     repair: ({ name, text }) => files.repair(name, text),
     edit_object: ({ name, text }) => files.edit("object", name, [{ name, text }]),
-    download: ({ name, text }) => files.download(name, text),
+    download: ({ name, text }) => Prova.archive.download(name, text),
     unstored: ({ text }) => message({ text, bad: true, topic: "session", action: [words.download, () => send("download")] }),
     address: showAddress,
     share: showShare,
@@ -281,6 +272,7 @@
     const own = engine;
     if (!own) return null;
     if (waiting++ === 0) times.answer = performance.now();
+    const since = workspace.revision();
     let response;
     try {
       response = await own.call(request);
@@ -298,13 +290,14 @@
     // Time in which nothing played is not made up for.
     if (!state.busy) times.tick = performance.now();
     state = response;
-    storage.write(response.writes);
-    for (const [name, text] of Object.entries(response.writes)) files.changed(name, text, false);
+    workspace.write(response.writes, since);
+    for (const name of Object.keys(response.writes)) files.changed(name);
     if (response.frame) {
       times.frame = performance.now();
       show(response.frame);
-      clearTimeout(addressTimer);
-      addressTimer = setTimeout(() => !state.seeking && send("address"), 500);
+      // A session's address follows its clock, but browsers limit how often the history may change.
+      if (!address.startsWith("session=") || !frame.run?.playing) cancelAddress();
+      addressTimer ||= setTimeout(() => (cancelAddress(), state.seeking || send("address")), 500);
       // A run that plays never rests, but needs its history entry.
       const place = [frame.run?.number, frame.exercise, frame.chapter].join();
       if (place !== shownPlace && !state.seeking && !isNavigating) {
@@ -312,7 +305,8 @@
         send("address");
       }
     }
-    rememberSession(response.writes);
+    // From its first change on, a run must not have the address of the unchanged one.
+    if (Object.keys(response.writes).some((name) => name.startsWith(".prova/oturum")) && (!frame?.run?.playing || !address.startsWith("session="))) send("address");
     // What an import or an export has to say is not replaced by the engine's other messages.
     const topic = request.dashboard?.import ? "import" : request.dashboard === "export" ? "export" : "engine";
     for (const output of response.outputs) OUTPUTS[output.do]?.(output, topic);
@@ -325,7 +319,7 @@
     if (Object.hasOwn(dashboard, "link") || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
     if (dashboard.add) isFromLink = false;
     // A command, a file or a link that comes while the engine loads waits for it.
-    return !engine && (typeof dashboard === "string" || dashboard.add || dashboard.import || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
+    return !engine && (typeof dashboard === "string" || dashboard.add || dashboard.import || dashboard.restore_exam || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
   };
 
   const input = (pressed, isRepeat = false) => {
@@ -336,11 +330,12 @@
   };
 
   /** Plays the run that `open` opens, since a paused cluster at 0 s is empty. */
-  const playIfOpened = async (open) => {
+  const playIfOpened = async (open, onlyAtStart = false) => {
     const before = frame?.run?.number;
     await open();
     const opened = frame?.run?.number;
     while (engine && state.seeking) await new Promise((resolve) => setTimeout(resolve, FRAME_MS));
+    if (onlyAtStart && frame?.run?.share > 0) return;
     if (frame?.run && opened !== before && opened === frame.run.number && !frame.run.playing) await send({ input: { button: "play" } });
   };
 
@@ -374,7 +369,7 @@
     // A copy, by which `call` tells this worker from one that has stopped.
     engine = { ...loaded };
     const still = matchMedia("(prefers-reduced-motion: reduce)").matches;
-    await call({ start: { lang: document.documentElement.lang, size, dark: isDark(), still, files: Object.fromEntries(storage.files), fragment } });
+    await call({ start: { lang: document.documentElement.lang, size, dark: isDark(), still, files: workspace.engineFiles(), fragment } });
   };
 
   /** Starts anew at the overview, since what was open may stop the engine again. */
@@ -387,7 +382,7 @@
     if (!isStuck) start("home");
   };
 
-  const files = Prova.Files({ $, make, words, send, message, storage, frame: () => frame, focus, playIfOpened });
+  const files = Prova.Files({ $, make, words, send, message, frame: () => frame, focus, playIfOpened });
   Prova.Input({ $, screen, input, scrub, frame: () => frame });
 
   for (const button of all("[data-command]")) {
@@ -421,7 +416,7 @@
     if (number > 0 && getSelection().isCollapsed) input({ choose: number });
   };
   for (const button of all("[data-close]")) button.addEventListener("click", () => button.closest("dialog").close());
-  for (const dialog of all("dialog")) dialog.onclose = () => $("editor").contains(document.activeElement) || focus();
+  addEventListener("close", () => $("editor").contains(document.activeElement) || focus(), true);
   for (const button of all("[data-copy]")) {
     button.onclick = async () => {
       const field = $(button.dataset.copy);
@@ -443,12 +438,12 @@
     if (isText) $("text").tabIndex = 0;
     else $("text").removeAttribute("tabindex");
   };
-  $("size").value = storage.setting("size") ?? (innerWidth < 1500 ? 14 : 16);
-  $("scheme").value = storage.setting("scheme") ?? "";
-  $("as-text").checked = storage.setting("text") === "true";
-  $("size").oninput = () => (storage.setting("size", $("size").value), fit());
-  $("scheme").onchange = () => (storage.setting("scheme", $("scheme").value), restyle());
-  $("as-text").onchange = () => (storage.setting("text", $("as-text").checked), showAsText());
+  $("size").value = workspace.setting("size") ?? (innerWidth < 1500 ? 14 : 16);
+  $("scheme").value = workspace.setting("scheme") ?? "";
+  $("as-text").checked = workspace.setting("text") === "true";
+  $("size").oninput = () => (workspace.setting("size", $("size").value), fit());
+  $("scheme").onchange = () => (workspace.setting("scheme", $("scheme").value), restyle());
+  $("as-text").onchange = () => (workspace.setting("text", $("as-text").checked), showAsText());
   prefersDark.onchange = restyle;
   /** The fragment for the engine. `#manifest` is the page's own: it asks for the reader's files. */
   const arrive = () => {
@@ -459,25 +454,19 @@
     $("open-dialog").showModal();
     return "home";
   };
-  /** Opens the session of this history entry, or else the address. `&play` is the page's own. */
+  /** Opens what the address names. `&play` is the page's own. */
   const openEntry = async (open) => {
     const kept = history.state;
-    const fragment = arrive() || (engine && kept?.lesson ? `lesson=${kept.lesson}` : "");
-    [session, entry] = [null, null];
-    clearTimeout(addressTimer);
+    // Up to 0.13.0, a history entry named its session.
+    const fragment = kept?.session ? (arrive(), `session=${Prova.archive.shortName(kept.session)}`) : arrive() || (engine && kept?.lesson ? `lesson=${kept.lesson}` : "");
+    const before = frame?.run?.number;
+    entry = null;
+    cancelAddress();
     dismiss("restored");
-    if (!storage.files.has(kept?.session)) {
-      const plays = /^scenario=[^&]*$|&play$/.test(fragment);
-      return plays ? playIfOpened(() => open(fragment.replace(/&play$/, ""))) : open(fragment);
-    }
-    document.querySelector("dialog[open]")?.close();
-    await open("home");
-    await files.openSession(kept.session);
-    if (!frame?.run) return;
-    session = { name: kept.session, run: frame.run.number };
-    // The position was rounded down, perhaps to just before the last command.
-    await scrub(Math.min(kept.share + 1, 10000));
-    message({ text: words.restored, topic: "restored" });
+    if (/^scenario=[^&]*$|&play$/.test(fragment)) return playIfOpened(() => open(fragment.replace(/&play$/, "")));
+    if (!fragment.startsWith("session=")) return open(fragment);
+    await playIfOpened(() => open(fragment), true);
+    if (frame?.run && frame.run.number !== before) message({ text: words.restored, topic: "restored" });
   };
   const navigate = async (open) => {
     isNavigating = true;
@@ -486,7 +475,7 @@
   };
   // Unlike `hashchange`, this also comes between two entries with the same address.
   addEventListener("popstate", () => navigate((fragment) => send({ link: { fragment, anyway: false } })));
-  addEventListener("beforeunload", (event) => (storage.isAtRisk() || state.unstored || files.hasChanges()) && event.preventDefault());
+  addEventListener("beforeunload", (event) => state.unstored && event.preventDefault());
   addEventListener("resize", fit);
   new ResizeObserver(fit).observe($("screen"));
   setInterval(showBusy, 125);

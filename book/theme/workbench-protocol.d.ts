@@ -9,7 +9,7 @@ declare namespace Workbench {
 
   /** `start` comes first, and again after a call was rejected with `fatal`. */
   type Request =
-    /** `files` are those of `Prova.Storage`. With `still` (reduced motion), scenes open paused at their end. */
+    /** `files` are those of the workspace. With `still` (reduced motion), scenes open paused at their end. */
     | { do: "start"; lang: string; files: Record<string, string>; still?: boolean }
     /** The terminal's size, the picture's layout, and which parts are visible. Omitted fields keep their values. */
     | { do: "layout"; columns?: number; rows?: number; narrow?: boolean; picture?: boolean; objects?: boolean }
@@ -41,7 +41,7 @@ declare namespace Workbench {
     | { do: "close_fork" }
     /** Takes back the last change to a scene. */
     | { do: "undo" }
-    /** Starts the scene again, or restores the exercise's files and keeps a backup. */
+    /** Starts the scene or the task over. What it replaces is among the `writes`, as kept versions. */
     | { do: "reset" }
 
     /** What xterm.js passes to `onData`. The engine edits the line, completes it, and keeps the history. */
@@ -57,6 +57,8 @@ declare namespace Workbench {
 
     /** Grades the exercise. `answers` are by `Question.name`; an order is 1-based option numbers: "3,1,2". */
     | { do: "check"; answers?: Record<string, string> }
+    /** Shows the verdict on an answer that was checked before the page opened. */
+    | { do: "show_verdict" }
     | { do: "hint" }
     /** Marks an unsolved exercise as skipped, and fills `Exercise.solution`. */
     | { do: "solution" }
@@ -65,7 +67,7 @@ declare namespace Workbench {
 
     /** `chapter` is an id or a number. `option` is 0-based, in the order of the source. */
     | { do: "predict"; chapter: string; name: string; option: number }
-    /** `answer` is a word, a number, or 1-based numbers of `Quiz::options`: "1,3". Answered by the event `quiz`. */
+    /** `answer` is a word, a number, or 1-based numbers of `Quiz::options`: "1,3". Answered by the event `quiz` or `unreadable`. */
     | { do: "quiz"; chapter: string; id: string; answer: string }
     /** Makes this the current chapter. `finished` says that its text was read to the end. */
     | { do: "read"; chapter: string; finished?: boolean }
@@ -73,10 +75,19 @@ declare namespace Workbench {
     | { do: "topics" }
     /** Answered by the event `share`. */
     | { do: "share" }
-    /** The argument of `Prova.Storage`'s `onChange`. */
+    /** The argument of the workspace's `onChange`. */
     | { do: "stored"; name: string; text: string | null; conflict: boolean }
-    /** Merges the program's files. `bytes` is Base64. */
-    | { do: "import"; files: { name: string; bytes: string }[] };
+    /** Merges an export or the program's files into the workspace. */
+    | { do: "import"; files: Upload[] }
+    /** Warns of the solved exercises whose files no longer pass. */
+    | { do: "export" }
+    /** Answered by the event `contents`. */
+    | { do: "contents" }
+    /** Restores one part of the kept version `name` of an exam, or all of them. */
+    | { do: "restore_exam"; name: string; part?: number };
+
+  /** `bytes` is Base64. */
+  interface Upload { name: string; bytes: string }
 
   /** A part of a built-in scenario. The `spec` of a figure's `data-figure` can be spread into it. */
   interface Scene {
@@ -125,7 +136,7 @@ declare namespace Workbench {
   interface Response {
     /** A malformed request. Nothing else is present then. */
     error?: string;
-    /** For `Prova.Storage`'s `write`. */
+    /** For the workspace's `write`. */
     writes: Record<string, string | null>;
     events: Event[];
     /** Real milliseconds until the next `tick`; null if nothing moves. */
@@ -137,6 +148,8 @@ declare namespace Workbench {
     picture?: Picture | null;
     objects?: ObjectTable[] | null;
     selection?: Selection | null;
+    /** The name of the open scene, link or task, and the folder of its files in the workspace. */
+    place?: { id: string; folder: string } | null;
     files?: File[];
     exercise?: Exercise | null;
     exam?: Exam | null;
@@ -155,6 +168,10 @@ declare namespace Workbench {
     /** Fragments for `link` and for dashboard.html: this moment of the run (or `why` not), and the exercise. */
     | { do: "share"; moment: string | null; why: string | null; place: string | null; own_text: boolean }
     | { do: "quiz"; id: string; right: boolean; notes: Prose[]; solution: Prose; why: Prose }
+    /** The answer to a quiz is not a number, and does not count. */
+    | { do: "unreadable"; text: string }
+    /** The names of the files that `prova grade` reads, and the titles of the sessions by name. */
+    | { do: "contents"; answers: string[]; titles: Record<string, string> }
     | { do: "topics"; levels: number; topics: { id: string; title: string; solved: number; due: boolean }[] };
 
   interface Player {
@@ -216,8 +233,19 @@ declare namespace Workbench {
     actions: { key: string; label: string; command: string | null; fault: boolean }[];
   }
 
-  /** `label` is the name at the prompt. */
-  interface File { name: string; label: string; text: string; readonly: boolean }
+  interface File {
+    name: string;
+    /** The name at the prompt. */
+    label: string;
+    /** The name in the workspace. */
+    path: string;
+    text: string;
+    readonly: boolean;
+    /** The workspace has no text of its own for it. */
+    given: boolean;
+    /** The chapter's text, if the student has changed it. */
+    original: string | null;
+  }
 
   type Block =
     | { kind: "heading" | "text" | "item" | "quote"; text: Prose }
@@ -242,13 +270,15 @@ declare namespace Workbench {
     cause: Prose | null;
     /** The picture and the objects would show the cause, so they are hidden. */
     locked: boolean;
-    /** Null until the student asks for it, unless the stored work passes. */
+    /** Null until the student asks for it, unless the stored work was checked or passes. */
     verdict: Verdict | null;
+    /** A command has changed the incident since its verdict, which is therefore null. */
+    changed: boolean;
     debrief: { why: Prose; real: Prose } | null;
     /** What each command was worth, once an incident is solved or given up. */
     review: Review | null;
     solution: string | null;
-    /** The next unfinished exercise of the course. It may belong to another chapter. */
+    /** The next unfinished exercise that a browser can open. It may belong to another chapter. */
     next: string | null;
   }
 
@@ -258,6 +288,8 @@ declare namespace Workbench {
     /** The answer to a choice is the option's text. */
     input: "number" | "word" | "choice" | "order";
     options: string[];
+    /** For each option, a name that is the same in both languages. */
+    keys: string[];
     unit: string;
     /** The stored answer as `check` takes it, or "". */
     answer: string;
@@ -288,8 +320,11 @@ declare namespace Workbench {
 
   interface Exam {
     code: string;
+    /** Its name in the workspace. */
+    file: string;
     part: number;
-    parts: { title: string; touched: boolean }[];
+    /** `passed` is null until a part is graded, which happens in idle time for all but the open one. */
+    parts: { title: string; touched: boolean; passed: boolean | null }[];
     /** When the time is up, in milliseconds since 1970. */
     deadline: number | null;
     /** Nothing more is recorded. `hand_in` still works. */

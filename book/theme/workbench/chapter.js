@@ -3,13 +3,12 @@ import {} from "./site.js";
 import {} from "./panel/notices.js";
 import {} from "./lesson/listings.js";
 import {} from "./lesson/stages.js";
-import {} from "./lesson/quiz.js";
-import {} from "./lesson/ending.js";
-import { all, debounced, fill, find, make, say } from "./dom.js";
-import { load, on, send, state } from "./engine.js";
-import { keepInHistory } from "./memory.js";
-import { boxOf, reachedScene, updateNext } from "./lesson/next.js";
+import { all, debounced, fill, find, load, make, say } from "./dom.js";
+import { on, send, state } from "./engine.js";
+import { keepInHistory, uncheckedIn } from "./memory.js";
+import { reachedScene, updateNext } from "./lesson/next.js";
 import { isSheetOpen, isVisible, selectTab, setSheet } from "./panel/panel.js";
+import { currentPlace, goToPlace, keepPlace } from "./place.js";
 import { chapter, onProgress, progress } from "./progress.js";
 import { choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./lesson/scenes.js";
 
@@ -43,7 +42,7 @@ for (const box of all(".alistirma")) {
   onProgress(({ exercises, answers }) => {
     const isDone = exercises[id] === "done";
     const warnings = { checking: "{{yeniden denetleniyor…|checking again…}}", failing: "✖ {{çözülmüştü, ama şimdiki yanıt geçmiyor|solved earlier, but the present answer fails}}" };
-    const warning = answers?.[id] && warnings[answers[id]];
+    const warning = answers?.[id] ? warnings[answers[id]] : uncheckedIn(id).length ? "✎ {{değişti, denetlenmedi|changed, not checked}}" : null;
     badge.className = warning ? "badge hint" : "badge good";
     say(badge, warning ?? (isDone ? "✓ {{çözüldü|solved}}" : ""));
     say(link, `${isDone ? "{{Yeniden aç:|Reopen}}" : "{{Alıştırmayı aç:|Open exercise}}"} ${id.split("-", 2).join("-")}`);
@@ -61,15 +60,11 @@ for (const listing of all("pre.yaml")) {
 }
 
 const earlier = history.state ?? {};
-const blocks = all("main > *");
-const folds = all("main details");
 
 // The browser would restore the position before the answers are unfolded.
 history.scrollRestoration = "manual";
 function restoreScroll() {
-  const { block, offset, open } = history.state ?? {};
-  for (const index of open ?? []) folds[index]?.setAttribute("open", "");
-  if (blocks[block]) scrollBy(0, boxOf(blocks[block]).top - offset);
+  if (history.state?.place) goToPlace(history.state.place);
   else if (location.hash === "#after-exercises") all(".alistirma").at(-1)?.nextElementSibling?.scrollIntoView();
   else if (location.hash.startsWith("#after-")) document.getElementById(location.hash.replace("#after", "alistirma"))?.nextElementSibling?.scrollIntoView();
   // Links of release 0.2.0 name a heading above the exercises.
@@ -77,8 +72,8 @@ function restoreScroll() {
   else document.querySelector(":target")?.scrollIntoView();
 }
 function keepScroll() {
-  const block = blocks.findIndex((own) => boxOf(own).bottom > 0);
-  if (block >= 0) keepInHistory({ block, offset: boxOf(blocks[block]).top, open: folds.flatMap((fold, index) => (fold.matches("[open]") ? index : [])) });
+  keepInHistory({ place: currentPlace() });
+  keepPlace();
 }
 restoreScroll();
 document.documentElement.classList.remove("arriving");
@@ -90,10 +85,17 @@ choose(scenes.find((own) => idOf(own) === earlier.scene) ?? reached);
 if (earlier.tab) selectTab(earlier.tab);
 if (earlier.sheet) setSheet(true);
 
+const loadRest = () => load("chapter-later.js").then(updateNext, () => null);
+const nearEnd = new IntersectionObserver((seen) => seen.some((own) => own.isIntersecting) && loadRest(), { rootMargin: "200%" });
+for (const box of all(".sinama, #route-end")) nearEnd.observe(box);
+// The forms are higher than the questions that they replace.
+if (earlier.place) loadRest().then(restoreScroll);
+
 function wake() {
   if (isInterested) return;
   isInterested = true;
   keepInHistory({ live: true });
+  loadRest();
   // It adds a slider to the table of a setting.
   if (all(".ayar").length) load("recordings.js");
   if (isVisible()) openCurrent();
@@ -113,6 +115,8 @@ const follow = debounced(150, () => {
 
 addEventListener("scroll", follow);
 addEventListener("click", keepScroll, true);
+// A click may go on to change the scene or the tab.
+addEventListener("click", debounced(100, keepPlace));
 for (const type of ["scroll", "resize", "click", "input"]) addEventListener(type, updateNext);
 for (const type of ["pointerdown", "keydown"]) addEventListener(type, wake);
 new ResizeObserver(updateNext).observe(find("main"));
@@ -129,4 +133,4 @@ on("player", (player) => {
 });
 find("#sheet").addEventListener("click", () => isVisible() && openCurrent());
 find("#play").addEventListener("click", () => state.player || watch(currentScene()));
-if (earlier.live || progress().last) wake();
+if (earlier.live || earlier.tab === "editor" || progress().last) wake();

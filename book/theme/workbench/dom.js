@@ -78,3 +78,16 @@ export function redraw(node, data, build) {
   all("button", node)[focused]?.focus({ preventScroll: true });
   return true;
 }
+
+/** @type {Map<string, Promise<unknown>>} */
+const scripts = new Map();
+
+/** Loads a script or a style sheet of the theme, once. After a failure, the next call tries again. @param {string} name */
+export function load(name) {
+  const loading = scripts.get(name) ?? new Promise((onload, reject) => {
+    const [address, events] = [`theme/${name}`, { onload, onerror: () => (scripts.delete(name), reject(new Error(name))) }];
+    document.head.append(name.endsWith(".css") ? make("link", { rel: "stylesheet", href: address, ...events }) : make("script", { src: address, ...events }));
+  });
+  scripts.set(name, loading);
+  return loading;
+}

@@ -1,16 +1,15 @@
 // Sends requests to the engine, keeps its clock running, and hands the parts of each response to their listeners.
-import { make, reducedMotion } from "./dom.js";
+import { load, reducedMotion } from "./dom.js";
 import { recall, remember } from "./memory.js";
+import { engineFiles, isPageFile, revision, watch, write } from "./workspace.js";
 
 /** The latest value of each topic. @type {Partial<Page.Topics>} */
 export const state = {};
 const topics = new EventTarget();
-/** @type {Map<string, Promise<unknown>>} */
-const scripts = new Map();
 /** @type {Promise<void> | undefined} */
 let started;
-/** @type {Page.Storage | undefined} */
-let storage;
+/** The revision of the workspace with which the engine started. */
+let firstRevision = 0;
 let timer = 0;
 /** When the engine's clock last moved, or 0 while it stands. */
 let lastTick = 0;
@@ -40,26 +39,12 @@ export function warn(text) {
   emit("message", { do: "message", text, bad: true, anyway: null });
 }
 
-/** @param {string} name */
-export function load(name) {
-  const loading = scripts.get(name) ?? new Promise((onload, reject) => {
-    const [address, events] = [`theme/${name}`, { onload, onerror: () => reject(new Error(name)) }];
-    document.head.append(name.endsWith(".css") ? make("link", { rel: "stylesheet", href: address, ...events }) : make("script", { src: address, ...events }));
-  });
-  scripts.set(name, loading);
-  return loading;
-}
-
 async function start() {
   // The terminal reads its font and colours when it opens, so the styles come first.
-  await Promise.all([load("dashboard-storage.js"), document.getElementById("bench") && load("live.css").then(() => load("live.js")), Prova.engine()]);
-  storage = Prova.Storage({
-    onChange: (change) => send({ do: "stored", ...change }),
-    onAside: (name) => warn(`{{Bu dosyayı başka bir sekme de değiştirdi. Önceki metin:|Another tab changed this file too. The earlier text is in}} ${name}`),
-    onFailure: (failed) => failed && warn("{{Tarayıcının depolama alanı dolu ya da kapalı. Sayfayı kapatırsanız çalışmanız kaybolur.|The browser's storage is full or off. Your work is lost when you close this page.}}"),
-  });
-  const files = Object.fromEntries(storage.files);
-  await call({ do: "start", lang: document.documentElement.lang, files, still: reducedMotion.matches });
+  await Promise.all([document.getElementById("bench") && load("live.css").then(() => load("live.js")), Prova.engine()]);
+  watch({ onChange: (change) => isPageFile(change.name) || send({ do: "stored", ...change }) });
+  firstRevision = revision();
+  await call({ do: "start", lang: document.documentElement.lang, files: engineFiles(), still: reducedMotion.matches });
   for (const text of leftOver) {
     await call(JSON.parse(text));
     markDelivered(text);
@@ -67,12 +52,12 @@ async function start() {
   emit("started", null);
 }
 
-/** @param {Workbench.Request} request */
-async function call(request) {
+/** @param {Workbench.Request} request @param {number} since The revision of the workspace when the request was made. */
+async function call(request, since = 0) {
   const response = await (await Prova.engine()).call({ workbench: request });
   const { error, writes, events, wake, ...parts } = response;
   if (error) return void warn(error);
-  storage?.write(writes);
+  write(writes, Math.max(since, firstRevision));
   // A listener of one part may read the others.
   Object.assign(state, parts);
   for (const [topic, detail] of Object.entries(parts)) topics.dispatchEvent(new CustomEvent(topic, { detail }));
@@ -92,9 +77,10 @@ function tick() {
 
 /** Starts the engine if necessary. Gives nothing after a failure, which the page then shows. @param {Workbench.Request} request */
 export async function send(request) {
+  const since = revision();
   try {
     await (started ??= start());
-    return state.failure ? undefined : await call(request);
+    return state.failure ? undefined : await call(request, since);
   } catch (error) {
     return void emit("failure", String(error instanceof Error ? error.message : error));
   }
@@ -110,8 +96,5 @@ export async function deliver(request) {
 }
 
 document.addEventListener("visibilitychange", tick);
-addEventListener("beforeunload", (event) => {
-  if (storage?.isAtRisk()) event.preventDefault();
-});
 // A page from the back/forward cache has missed what other pages stored since.
 addEventListener("pageshow", (event) => event.persisted && location.reload());

@@ -1,8 +1,8 @@
 // The script of a page with figures but no lesson, such as the front page. The workbench opens inside the figure that is touched.
 import {} from "./site.js";
 import {} from "./panel/notices.js";
-import { all, find, make, reducedMotion, reveal, say } from "./dom.js";
-import { emit, load, on, send, state } from "./engine.js";
+import { all, find, load, make, reducedMotion, reveal, say } from "./dom.js";
+import { emit, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { bench, selectTab } from "./panel/panel.js";
 

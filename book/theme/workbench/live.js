@@ -5,6 +5,7 @@ import {} from "./panel/picture.js";
 import {} from "./panel/player.js";
 import {} from "./panel/editor.js";
 import {} from "./panel/menu.js";
+import {} from "./panel/work-bar.js";
 import { emit, on, send } from "./engine.js";
 import { bench, isVisible } from "./panel/panel.js";
 

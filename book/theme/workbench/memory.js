@@ -1,47 +1,59 @@
-// What the page keeps beside the student's files: drafts, given answers and a copy of the progress.
+// The workspace's files that only the pages read, such as the answers in forms and notes.
+import { load } from "./dom.js";
+import { ANSWERS, DRAFTS, NOTES, files, namesIn, originalOf, stored, storedKeys, write } from "./workspace.js";
 
-/** @type {Map<string, unknown>} */
-const unstored = new Map();
-
-/** @param {string} key */
-export function stored(key) {
-  try {
-    return localStorage.getItem(key);
-  } catch {
-    return null;
-  }
-}
-
-/** A short text that changes with the stored values whose keys begin with `prefix`, or "" without any. @param {string} prefix */
-export function checksum(prefix) {
-  try {
-    const keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix)).sort();
-    let sum = 0;
-    for (const letter of keys.map((key) => key + stored(key)).join("")) sum = Math.imul(sum ^ letter.charCodeAt(0), 16777619);
-    return keys.length ? String(sum) : "";
-  } catch {
-    return "";
-  }
-}
+// Release 0.2.0 stored a prediction without a prefix.
+export const earlierKeys = () => storedKeys().filter((key) => /^(prova:page:|sahne-)/.test(key));
+if (earlierKeys().length) load("migration.js");
 
 /** @param {string} name */
-export function recall(name) {
+export function read(name) {
   try {
-    return unstored.has(name) ? unstored.get(name) : JSON.parse(stored(`prova:page:${name}`) ?? "null");
+    return JSON.parse(files.get(name) ?? "null");
   } catch {
     return null;
   }
 }
 
-/** @param {string} name @param {unknown} value Null forgets it. */
-export function remember(name, value) {
+/** @param {string} name @param {unknown} value Null removes the file. */
+export function save(name, value) {
+  const text = value === null ? null : JSON.stringify(value);
+  if (text !== (files.get(name) ?? null)) write({ [name]: text });
+}
+
+/** @param {string} key */
+export const recall = (key) => read(`${NOTES}${key}.json`);
+/** @param {string} key @param {unknown} value */
+export const remember = (key, value) => save(`${NOTES}${key}.json`, value);
+
+/** @param {string} key */
+export const answerName = (key) => `${ANSWERS}${key}.json`;
+/** @param {string} key @returns {Page.Answer | null} */
+export const answerOf = (key) => read(answerName(key));
+/** @param {string} key @param {Page.Answer | null} answer */
+export const keepAnswer = (key, answer) => save(answerName(key), answer);
+
+/** The names of the drafts and the unchecked answers of an exercise. @param {string} id */
+export function uncheckedIn(id) {
+  const drafts = namesIn(`${DRAFTS}alistirmalar/${id}/`).filter((name) => read(name)?.text !== files.get(name.slice(DRAFTS.length)));
+  return [...drafts, ...namesIn(`${ANSWERS}${id}/`).filter((name) => !originalOf(name))];
+}
+
+/** A short text that changes with `text`. @param {string} text */
+export function checksum(text) {
+  let sum = 0;
+  for (let index = 0; index < text.length; index++) sum = Math.imul(sum ^ text.charCodeAt(index), 16777619);
+  return `${text.length}:${sum}`;
+}
+
+/** A display setting, which belongs to the device. With a value, it is stored if that is possible. @param {string} name @param {unknown} [value] */
+export function setting(name, value) {
   try {
-    if (value === null) localStorage.removeItem(`prova:page:${name}`);
-    else localStorage.setItem(`prova:page:${name}`, JSON.stringify(value));
-    unstored.delete(name);
+    if (value !== undefined) localStorage.setItem(`prova:setting:${name}`, String(value));
   } catch {
-    unstored.set(name, value);
+    // The setting lasts as long as the page.
   }
+  return stored(`prova:setting:${name}`);
 }
 
 /** Adds to what reload, Back and Forward restore. @param {object} fields */

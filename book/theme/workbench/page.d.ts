@@ -1,11 +1,8 @@
 // The types that the modules of this folder share, and the globals of the scripts that they load.
 
 declare var Prova: Workbench.Loader & {
-  Storage(hooks: {
-    onChange(change: { name: string; text: string | null; conflict: boolean }): void;
-    onAside(name: string): void;
-    onFailure(failed: boolean): void;
-  }): Page.Storage;
+  /** Set by `my-work.js`. */
+  myWork(action: "list" | "export" | "import"): Promise<unknown>;
   /** Filled by `tasks-NN.js`. */
   tasks?: Page.Task[];
   editorTools: {
@@ -18,6 +15,8 @@ declare var Prova: Workbench.Loader & {
       onSave(): void;
       onChange(): void;
     }): Page.EditorView["state"];
+    zipSync(entries: object): Uint8Array<ArrayBuffer>;
+    unzipSync(archive: Uint8Array, options: object): Record<string, Uint8Array<ArrayBuffer>>;
   };
 };
 
@@ -28,13 +27,38 @@ declare namespace Page {
   type Parts = Required<Omit<Workbench.Response, "error" | "writes" | "events" | "wake">>;
   type Events = { [E in Workbench.Event as E["do"]]: E };
   /** The parts and events of a response, and what the modules tell each other. */
-  type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; draft: null; submit: null; finishEdit: (() => void) | null; failure: string };
+  type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; submit: null; finishEdit: (() => void) | null; failure: string };
 
-  interface Storage { files: Map<string, string>; write(writes: Record<string, string | null>): void; isAtRisk(): boolean }
-  /** A typed text that no file holds. `base` is the text that a command had opened. */
-  interface Unsaved { name: string; label: string; text: string; base?: string }
-  /** The text for which a command waits, its changed copy, and the key under which that is stored. */
-  interface Edit extends Workbench.File { unsaved: Unsaved; key: string }
+  interface WorkspaceListener {
+    /** A file has changed other than by the engine's own write. With `conflict`, the engine has to merge it. */
+    onChange?(change: { name: string; text: string | null; conflict: boolean }): unknown;
+    /** Two tabs have changed one file, and one of the texts is now this kept version. */
+    onConflict?(version: string): unknown;
+    /** The browser was asked to store something. */
+    onStored?(isAtRisk: boolean): unknown;
+  }
+  /** What Export, Import and the list of the workspace need of a page and its engine. */
+  interface Host {
+    contents(): Promise<Events["contents"] | undefined>;
+    checkExport(): Promise<unknown>;
+    importFiles(files: Workbench.Upload[]): Promise<unknown>;
+    restoreExam(version: string): Promise<unknown>;
+    tell(text: string): unknown;
+    /** The action that opens a file, if the page has one. */
+    opener?(name: string): (() => unknown) | undefined;
+  }
+  /** The file to which a draft applies. */
+  type Source = Pick<Workbench.File, "path" | "text" | "given">;
+  /** An answer in a form. With `lang`, 0.13.0 has stored it as the field showed it. `checked` marks a submitted answer to a quiz. */
+  interface Answer { value: string; lang?: string; checked?: boolean }
+  type Options = Pick<Workbench.Question, "input" | "options" | "keys">;
+  type Outcome = Pick<Workbench.Exercise, "verdict" | "debrief">;
+  /** The kept versions that one reset has made of files and of drafts. */
+  interface Reset { versions: string[]; drafts: string[] }
+  /** `offset` is the top of the block on the screen, and `open` has the numbers of the open folds. */
+  interface Place { section: number; block: number; offset: number; open: number[] }
+  /** The text for which a command waits. A changed text is stored in `version`, which last got `kept`. */
+  interface Edit extends Workbench.File { typed: string; kept?: string; version?: string }
   interface Doc { lines: number; line(number: number): { from: number; text: string }; toString(): string }
   interface EditorView { state: { doc: Doc }; setState(state: EditorView["state"]): void; focus(): void; scrollDOM: HTMLElement }
   /** An input for the answer to a question. `value` is empty while there is no answer. */

@@ -1,9 +1,11 @@
 // The student's progress. The record is the program's two files; a copy of the engine's summary spares pages the wait.
 import { on, send, state } from "./engine.js";
-import { checksum, recall, remember, stored } from "./memory.js";
+import { checksum, recall, remember } from "./memory.js";
+import { files, namesIn } from "./workspace.js";
 
 export const chapter = document.querySelector("[aria-current=page]")?.getAttribute("href")?.replace(".html", "") ?? "";
-const record = () => ["ilerleme", "dersler"].map((name) => stored(`prova:file:.prova/${name}.ron`)).join("") + checksum("prova:file:alistirmalar/");
+const recordNames = () => [".prova/ilerleme.ron", ".prova/dersler.ron", "alistirmalar/"].flatMap(namesIn);
+const record = () => recordNames().length && checksum(recordNames().map((name) => name + files.get(name)).join());
 const copy = recall("progress");
 
 /** @returns {Workbench.Progress} */

@@ -1,6 +1,7 @@
 // The script of every page: shows the student's progress in the list of chapters, and where to go on.
 import { all, make, say } from "./dom.js";
 import { remember } from "./memory.js";
+import { RESUME } from "./place.js";
 import { formatScore, onProgress } from "./progress.js";
 
 // A student who enters by the short course's table stays on that route, also in a new tab.
@@ -14,7 +15,7 @@ onProgress(({ last, chapters, exercises }) => {
     const solved = Object.keys(exercises).filter((own) => exercises[own] === "done" && parseInt(own) === parseInt(id));
     const isRead = chapters[id]?.read;
     for (const start of id === last ? all(".start .primary") : []) {
-      start.setAttribute("href", `${id}.html`);
+      start.setAttribute("href", `${id}.html${RESUME}`);
       say(start, `{{${parseInt(id)}. bölüme devam edin|Continue chapter ${parseInt(id)} }}`);
     }
     const notes = [

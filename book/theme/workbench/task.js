@@ -1,13 +1,17 @@
 // The script of the pages for exercises, practice and exams: opens what the address names, and decides what comes next.
 import {} from "./site.js";
-import { all, button, find, make, redraw, say } from "./dom.js";
-import { editedFiles, sampleManifest } from "./panel/drafts.js";
-import { load, on, send, state } from "./engine.js";
+import {} from "./panel/sheet-history.js";
+import {} from "./panel/work-bar.js";
+import { all, button, find, load, make, redraw, say } from "./dom.js";
+import { sampleManifest } from "./panel/drafts.js";
+import { on, send, state } from "./engine.js";
 import { examRequest, goToPart, handIn, startExam } from "./tasks/exam.js";
-import { check, isCheckPending, previewTask } from "./tasks/exercise.js";
+import { check, isCheckPending, previewTask, standing } from "./tasks/exercise.js";
 import { dismiss } from "./panel/notices.js";
 import { bench, isSheetOpen, phone, present, selectTab, setPrimary, setSheet } from "./panel/panel.js";
+import { RESUME } from "./place.js";
 import { drawIncident } from "./tasks/practice.js";
+import { isPageFile, watch } from "./workspace.js";
 
 const start = find("#start");
 const { page } = start.dataset;
@@ -50,15 +54,23 @@ function onward(exercise) {
   return { label: "{{Bölüme devam|Continue the chapter}} →", href: `${chapter}#after-exercises` };
 }
 
+/** Where the course goes on from the playground, or from an exercise that the page cannot open. */
+function courseAddress() {
+  const id = new URLSearchParams(location.hash.slice(1)).get("exercise");
+  const chapter = id && chapterLink({ id })?.getAttribute("href");
+  return chapter ? `${chapter}#after-exercises` : state.progress?.last ? `${state.progress.last}.html${RESUME}` : "index.html";
+}
+
 function updatePrimary() {
   const { exercise, exam } = state;
-  const status = editedFiles().length && exercise?.form === "files" ? undefined : exercise?.verdict?.status;
+  const { outcome, isChanged } = exercise ? standing(exercise) : {};
+  const status = isChanged ? undefined : outcome?.verdict?.status;
   const openWork = () => setPrimary(workTab() === "editor" ? "{{Düzenleyiciyi aç|Open the editor}}" : "{{Kabuğu aç|Open the shell}}", () => present(workTab()));
   if (isOpening) return setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
   if (form && !start.hidden) return setPrimary(find("button", form).textContent, () => form.requestSubmit());
   // A check would interrupt `kubectl edit`, and lose what the student typed.
   if (state.finishEdit) return setPrimary("{{Kaydet ve kapat|Save and close}}", state.finishEdit);
-  if (!exercise) return setPrimary("{{Derse git|Go to the course}} →", () => location.assign(`${state.progress?.last || "index"}.html`));
+  if (!exercise) return setPrimary("{{Derse git|Go to the course}} →", () => location.assign(courseAddress()));
   if (status === "grading" || isCheckPending()) return setPrimary("{{Denetleniyor…|Checking…}}", null);
   if (phone.matches && !isSheetOpen() && exercise.form !== "questions" && status !== "passed" && !exam?.over) return openWork();
   if (isSheetOpen() && exercise.form === "questions" && status !== "passed") return setPrimary("{{Sorulara dön|Back to the questions}}", () => setSheet(false));
@@ -165,7 +177,8 @@ on("exercise", loadSiblings);
 on("exam", updateFrame);
 on("player", updateFrame);
 on("layout", updatePrimary);
-on("draft", updatePrimary);
+watch({ onChange: ({ name }) => isPageFile(name) && updatePrimary() });
+form?.addEventListener("input", updatePrimary);
 on("finishEdit", updatePrimary);
 
 /** The exercises of the networking chapters open on the Services, as soon as the run has one. */

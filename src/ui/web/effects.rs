@@ -4,7 +4,6 @@ use prova_course::exercise_revision::workspace_path;
 use prova_dashboard::app::HostEffect;
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
-use prova_scenario::insert_source_entry::rebase_paths;
 use prova_scenario::load::classify_manifest_name;
 use prova_scenario::text_encoding::decode;
 use prova_ui_texts::Key as _;
@@ -12,7 +11,6 @@ use prova_ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use prova_ui_texts::shell::ShellText;
 
 use crate::host::BrowserHost;
-use crate::moments::inline_files;
 use crate::protocol::{EditorDocument, PageCommand};
 use crate::store::{BrowserSources, file_name};
 use crate::texts::WebMessage;
@@ -20,9 +18,6 @@ use crate::texts::WebMessage;
 pub(crate) const KUBECTL_EDIT_FILE: &str = "kubectl-edit.yaml";
 /// The name prefix that identifies an editor document as a file from the shell.
 pub(crate) const SHELL_FILE_PREFIX: &str = "./";
-/// The maximum size of a stored session. Browsers allow about 5 MiB per site, and that space is needed for
-/// the learner's files.
-pub(crate) const SESSION_BYTES_MAX: usize = 128 << 10;
 
 type ReadFilesResult = Result<Vec<(String, Vec<u8>)>, String>;
 
@@ -185,41 +180,6 @@ impl BrowserHost {
         let files = self.store.names().filter(is_inside).filter_map(|file| text(file));
         let files: Vec<_> = text(name).into_iter().chain(files).collect();
         if files.is_empty() { Err(not_found_message(name)) } else { Ok(files) }
-    }
-
-    /// Saves the user's actions, so that they survive a closed tab or a crash. Each run has its own file,
-    /// and so has a branch that the user has left.
-    pub(crate) fn autosave_session(&mut self) {
-        let saved = self.session.as_ref().map(|(done, _)| *done);
-        let Some(done) = self.app.done().filter(|done| Some(*done) != saved) else { return };
-        let is_continued =
-            |branch| branch == done[1] || self.app.left_branches("session.ron").is_empty();
-        let same_run = self
-            .session
-            .take()
-            .filter(|(before, _)| before[0] == done[0] && is_continued(before[1]));
-        let name = same_run
-            .map_or_else(|| self.store.unused_name(".prova/oturum", ".ron"), |session| session.1);
-        let text = self.app.session("session.ron");
-        let text =
-            text.and_then(|text| inline_files(&text, "session.ron", &self.sources_for_open_run()));
-        let text = text.and_then(|text| rebase_paths(&text, "session.ron", &name));
-        self.unstored = None;
-        match text {
-            Some(text) if text.len() <= SESSION_BYTES_MAX => {
-                self.store.store_with_starter_files(&name, &text)
-            }
-            Some(_) => {
-                self.unstored = Some(done);
-                if self.warned_run.replace(done[0]) != Some(done[0]) {
-                    let size = [("size", (SESSION_BYTES_MAX >> 10).to_string())];
-                    let text = WebMessage::NotStored.fill(self.lang(), &size);
-                    self.outputs.push(PageCommand::Unstored { text });
-                }
-            }
-            None => {}
-        }
-        self.session = Some((done, name));
     }
 }
 

@@ -67,7 +67,7 @@ pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<ClickableRegion>) -> Va
             json!({ "above": above, "visible": console.rows.len(), "below": below })
         }),
         "exercise": app.current_exercise_id(),
-        "solved": app.can_advance(),
+        "solved": app.can_advance() && !app.is_verdict_outdated(),
         "editable": app.needs_editor(),
         "chapter": app.current_chapter_id(),
         "run": run_status_json(app, &screen),

@@ -5,10 +5,12 @@ use std::ops::RangeInclusive;
 use prova_course::exercise_attempt::MORE_SEEDS;
 use prova_course::exercise_revision::RevisionStatus;
 use prova_course::exercise_schema::localized_exercise;
+use prova_course::review::count_writes;
 use prova_course::{Exercise, Submission};
 use prova_dashboard::app::{App, GradingUpdate};
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
+use prova_scenario::source::Sources;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use serde_json::{Value, json};
@@ -21,8 +23,19 @@ pub(crate) struct IncrementalGrader {
     job: Option<GradingPhase>,
     /// Whether a file has been saved but not graded yet.
     is_uncounted: bool,
-    /// Whether the learner has asked for a verdict since the exercise was opened or reset.
+    /// Whether the learner has asked for a verdict on the present files.
     pub(crate) is_requested: bool,
+    /// Whether the files had work when grading began.
+    pub(crate) has_work: bool,
+}
+
+/// Whether an answer differs from the starter files in more than its comments. A journal must have a write.
+pub(crate) fn has_work(exercise: &Exercise, files: &dyn Sources) -> bool {
+    let text = exercise.learner_text(files);
+    if exercise.incident.is_some() {
+        return count_writes(&text) > 0;
+    }
+    !text.is_empty() && !exercise.is_starter_text(&text)
 }
 
 #[derive(Debug)]
@@ -86,7 +99,11 @@ impl IncrementalGrader {
         app.set_revision(RevisionStatus::from_workspace(exercise, store));
         app.news(GradingUpdate::Judging);
         self.is_uncounted |= is_saved;
-        self.is_requested |= is_saved;
+        self.has_work = has_work(exercise, store);
+        // A file is stored only by checking it, but a journal is stored after each command.
+        let was_checked =
+            if exercise.incident.is_some() { self.is_requested } else { self.has_work };
+        self.is_requested = is_saved || was_checked;
         self.job = Some(GradingPhase::FirstSeed);
     }
 

@@ -16,7 +16,9 @@ use serde_json::{Value, json};
 use crate::frame;
 use crate::grader::IncrementalGrader;
 use crate::link_limits::STEPS_MAX;
+use crate::own_files::PromptFiles;
 use crate::protocol::{PageCommand, PageInput, PageRequest, StartRequest};
+use crate::sessions::OpenSession;
 use crate::solved_answers::SolvedAnswers;
 use crate::store::BrowserStore;
 
@@ -36,8 +38,11 @@ pub(crate) struct BrowserHost {
     pub(crate) link_steps: u64,
     /// The remaining step budget while a link opens.
     pub(crate) link_steps_left: Option<u64>,
-    /// The value of [`App::done`] when the session was last stored, and the name of the session file.
-    pub(crate) session: Option<([usize; 3], String)>,
+    /// The page's wall clock, in seconds since 1970.
+    pub(crate) unix_seconds: u64,
+    pub(crate) session: Option<OpenSession>,
+    /// The files of the dashboard's prompt, as they were last stored.
+    pub(crate) prompt_files: PromptFiles,
     /// The value of [`App::done`] for a session that is too large to store. It is cleared when the session is
     /// downloaded.
     pub(crate) unstored: Option<[usize; 3]>,
@@ -57,6 +62,7 @@ impl BrowserHost {
     pub(crate) fn start(start: StartRequest) -> BrowserHost {
         let fragment = start.fragment.clone();
         let mut host = BrowserHost::new(start);
+        host.store.show_dashboard_files();
         host.open_link(&fragment, false);
         host
     }
@@ -78,7 +84,9 @@ impl BrowserHost {
             expected_digest: None,
             link_steps: start.link_steps.unwrap_or(STEPS_MAX).min(STEPS_MAX),
             link_steps_left: None,
+            unix_seconds: 0,
             session: None,
+            prompt_files: PromptFiles::new(),
             unstored: None,
             warned_run: None,
             refused: BTreeSet::new(),
@@ -129,6 +137,12 @@ impl BrowserHost {
             PageRequest::Add { files, purpose } => self.add_files(files, purpose),
             PageRequest::Import(files) => self.import_uploads(files),
             PageRequest::Export => self.check_export(),
+            PageRequest::Contents => self.list_contents(),
+            PageRequest::RestoreExam { name, part } => {
+                if let Err(error) = self.restore_exam(&name, part) {
+                    self.warn(error.text(self.lang()));
+                }
+            }
             PageRequest::Check { name, text } => self.validate_text(&name, &text),
             PageRequest::Save { name, text } => self.write_and_grade_file(&name, &text),
             PageRequest::Edited(text) => self.finish_kubectl_edit(text),
@@ -137,6 +151,11 @@ impl BrowserHost {
             }
             PageRequest::Input(input) => self.handle_input(input),
         }
+    }
+
+    pub(crate) fn list_contents(&mut self) {
+        let (answers, titles) = (self.store.answer_names(), self.session_titles());
+        self.outputs.push(PageCommand::Contents { answers, titles });
     }
 
     fn handle_input(&mut self, input: PageInput) {
@@ -194,6 +213,7 @@ impl BrowserHost {
     pub(crate) fn build_response(&mut self, draws: bool) -> Value {
         self.is_dirty |= self.execute_effects() | self.compare_digests();
         self.autosave_session();
+        self.store_prompt_files();
         self.link_steps_left.take_if(|_| !self.app.is_chasing());
         let app = &mut self.app;
         let is_settled = !app.is_busy() && !self.grader.is_awaited();

@@ -26,6 +26,7 @@ use crate::host::BrowserHost;
 use crate::moments::inline_files;
 use crate::progress::progress_file_for;
 use crate::protocol::{PageCommand, Upload, UploadPurpose};
+use crate::sessions::without_index;
 use crate::texts::WebMessage;
 
 /// The maximum size of an invalid file that is opened in the editor for correction.
@@ -57,7 +58,7 @@ impl BrowserHost {
             if progress_file_for(&text).is_some() {
                 progress.push((name, text.into_owned()));
             } else {
-                self.store.dropped.insert(name.clone(), bytes);
+                self.add_dropped_file(&name, bytes);
                 names.push(name);
             }
         }
@@ -114,17 +115,17 @@ impl BrowserHost {
         };
         let generated = scenario_source(&names, &overrides, &plan, &sources);
         // Inline the files now, while `sources` still holds the redacted cluster dump.
-        let text =
-            generated.as_ref().and_then(|file| inline_files(&file.text, &file.name, &sources));
+        let text = generated
+            .as_ref()
+            .and_then(|file| inline_files(without_index(&file.text), &file.name, &sources));
         let name = generated.map_or_else(|| names.concat(), |file| file.name);
         let name = crate::store::file_name(&name).to_owned();
         ScenarioTranslations::of(lang).put_into(&mut plan);
         (self.expected_digest, self.link_steps_left) = (None, None);
         self.app.hush();
-        if let Err(error) =
-            self.app.open(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None })
-        {
-            self.warn(error);
+        match self.app.open(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None }) {
+            Ok(()) => self.begin_session(),
+            Err(error) => self.warn(error),
         }
     }
 

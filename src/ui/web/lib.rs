@@ -8,7 +8,9 @@
 //! | `protocol` | the requests and responses of the dashboard's page |
 //! | `host` `effects` | request dispatch and effect execution |
 //! | `frame` | screen serialization |
-//! | `store` `progress` | the browser storage cache and learner progress |
+//! | `store` `workspace` `progress` | the copy of the workspace, its names, and learner progress |
+//! | `import` `exam_copies` | merging imported files; choosing and restoring a copy of an exam |
+//! | `sessions` `own_files` | the dashboard's stored runs, and its dropped and written files |
 //! | `grader` | grading, one seed at a time |
 //! | `inputs` | files that are dropped, pasted or edited |
 //! | `link` `link_limits` `moments` | link format, resource limits, and creating and opening links |
@@ -16,19 +18,24 @@
 //! | `texts` | messages |
 
 mod effects;
+mod exam_copies;
 mod frame;
 mod grader;
 mod host;
+mod import;
 mod inputs;
 mod link;
 mod link_limits;
 mod moments;
+mod own_files;
 mod progress;
 mod protocol;
+mod sessions;
 mod solved_answers;
 mod store;
 mod texts;
 mod workbench;
+mod workspace;
 
 use prova_course::embedded_assets::EmbeddedSources;
 use prova_runner::{Run, RunOptions};
@@ -72,8 +79,9 @@ impl Engine {
         if let Some(name) = request["digest"].as_str() {
             return scenario_digest(name);
         }
+        let unix_seconds = request["now"].as_u64().map(|millis| millis / 1_000);
         if let Some(message) = request.get("workbench") {
-            return workbench::call(&mut self.workbench, message, request["now"].as_u64());
+            return workbench::call(&mut self.workbench, message, unix_seconds);
         }
         let draws = request["draw"].as_bool().unwrap_or(true);
         if let Some(start) = request.get("start") {
@@ -84,6 +92,7 @@ impl Engine {
         let request =
             PageRequest::deserialize(&request["dashboard"]).map_err(|error| error.to_string())?;
         let host = self.dashboard.as_mut().ok_or("the dashboard was not started")?;
+        host.unix_seconds = unix_seconds.unwrap_or(host.unix_seconds);
         host.handle(request);
         Ok(host.build_response(draws))
     }

@@ -27,6 +27,8 @@ pub(crate) enum LinkTarget {
     Quiz(String),
     Exercise(String),
     RunLink(Box<RunLink>),
+    /// The ID of a session in this browser, and the position in it.
+    Session(String, Box<RunLink>),
 }
 
 /// A link to a point in a run.
@@ -71,7 +73,7 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, Link
     } else if fragment.is_empty() {
         return Ok(LinkTarget::Resume);
     }
-    let mut moment = RunLink::default();
+    let (mut moment, mut session) = (RunLink::default(), None);
     for pair in fragment.split('&').filter(|pair| !pair.is_empty()) {
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
         let damaged = || LinkError::Malformed(name.chars().take(MAX_VALUE_CHARS).collect());
@@ -84,6 +86,7 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, Link
             "exercise" => return word().map(LinkTarget::Exercise),
             "v" => moment.version = Some(word()?),
             "scenario" => moment.scenario = Some(word()?),
+            "session" => session = Some(word()?),
             "seed" => moment.seed = Some(number()?),
             "text" if moment.text.is_none() => moment.text = Some(decompress_value(name, value)?),
             "do" if moment.steps.is_empty() => {
@@ -99,6 +102,9 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, Link
             _ if is_lenient => {}
             _ => return Err(damaged()),
         }
+    }
+    if let Some(id) = session {
+        return Ok(LinkTarget::Session(id, Box::new(moment)));
     }
     if moment.scenario.is_none() && moment.text.is_none() {
         return moment

@@ -1,6 +1,6 @@
 //! Creates share links and session files, and opens links.
 //!
-//! Invariant: a link reads built-in files only, and opening one writes nothing.
+//! Invariant: a linked run reads built-in files only, and opening a link writes nothing.
 
 use std::sync::Arc;
 
@@ -17,6 +17,7 @@ use prova_kernel::StableSort as _;
 use prova_scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
 use prova_scenario::source::{ReadError, Sources};
 use prova_scenario::{Overrides, load};
+use prova_ui_texts::escaping::shell_quote;
 use prova_ui_texts::{Key as _, Lang};
 
 use crate::host::BrowserHost;
@@ -163,6 +164,7 @@ impl BrowserHost {
                 self.app.sit(id)?;
             }
             LinkTarget::RunLink(moment) => self.open_run_link(*moment)?,
+            LinkTarget::Session(id, position) => self.open_session(&id, &position)?,
         }
         Ok(())
     }
@@ -180,11 +182,12 @@ impl BrowserHost {
         }
         self.expected_digest = moment.digest;
         self.charge_link_step_budget(self.app.initial_seek_steps());
-        if let Some(name) = moment.view {
-            self.app.command(Command::View(
-                find_view(&name).ok_or_else(|| unknown_name_message(&name, lang))?,
-            ));
-        }
+        moment.view.map_or(Ok(()), |name| self.show_view(&name))
+    }
+
+    pub(crate) fn show_view(&mut self, name: &str) -> Result<(), String> {
+        let view = find_view(name).ok_or_else(|| unknown_name_message(name, self.lang()))?;
+        self.app.command(Command::View(view));
         Ok(())
     }
 
@@ -251,24 +254,27 @@ impl BrowserHost {
         exercise.or_else(|| self.app.current_chapter_id().map(|id| format!("lesson={id}")))
     }
 
+    /// The address of a run. That of a stored session holds none of the user's manifests or commands, which so
+    /// stay out of the browser's history.
+    fn run_fragment(&self) -> Option<String> {
+        let branch = self.app.current_branch()?;
+        if let Some(id) = self.session_id() {
+            let cursor = branch.timeline.cursor();
+            let at = link::format_time(cursor.at);
+            return Some(format!("session={id}&at={at}&step={}&view={}", cursor.step, branch.view));
+        }
+        built_in_scenario(file_name(branch.name).trim_end_matches(".ron"))?;
+        let link = self.link_to_cursor().ok()?;
+        (link.text.is_none() && link.steps.is_empty()).then(|| link.to_fragment())
+    }
+
     /// Sends the page the URL fragment that restores the current state on reload. The guided path needs no
-    /// fragment, and user manifests are kept out of the browser history.
+    /// fragment.
     pub(crate) fn update_address(&mut self) {
         let fragment = match (self.app.current_chapter_id(), self.course_fragment()) {
             (Some(id), _) if self.stored_chapter().as_deref() == Some(id) => String::new(),
             (_, Some(fragment)) => fragment,
-            (_, None) => {
-                let is_built_in = self.app.current_branch().is_some_and(|branch| {
-                    built_in_scenario(file_name(branch.name).trim_end_matches(".ron")).is_some()
-                });
-                let moment = is_built_in.then(|| self.link_to_cursor().ok()).flatten();
-                let is_public = |link: &RunLink| {
-                    link.text.is_none() && !link.steps.iter().any(|step| step.contains("request("))
-                };
-                let fragment = moment.filter(is_public).map(|moment| moment.to_fragment());
-                let fragment = fragment.filter(|text| text.len() <= link::MAX_FRAGMENT_CHARS);
-                fragment.unwrap_or_else(|| "home".to_owned())
-            }
+            (_, None) => self.run_fragment().unwrap_or_else(|| "home".to_owned()),
         };
         self.outputs.push(PageCommand::Address { fragment });
     }
@@ -317,7 +323,8 @@ impl BrowserHost {
             Ok(text) => {
                 self.app.saved();
                 self.unstored = None;
-                self.app.tell(Role::Good, WebMessage::Downloaded.fill(lang, &[("file", &name)]));
+                let args = [("file", name.clone()), ("argument", shell_quote(&name))];
+                self.app.tell(Role::Good, WebMessage::Downloaded.fill(lang, &args));
                 self.outputs.push(PageCommand::Download { name, text });
             }
             Err(error) => self.app.tell(Role::Unknown, error.text(lang)),

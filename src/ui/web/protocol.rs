@@ -100,6 +100,13 @@ pub(crate) enum PageRequest {
     Import(Vec<Upload>),
     /// The page has exported the stored files, and asks for a warning if solved exercises no longer pass.
     Export,
+    /// Asks which files of the workspace are answers, and for the titles of its sessions.
+    Contents,
+    /// Restores one part of a kept copy of an exam, or all of its parts.
+    RestoreExam {
+        name: String,
+        part: Option<usize>,
+    },
     /// Requests diagnostics for the text in the editor.
     Check {
         name: String,
@@ -173,6 +180,11 @@ pub(crate) enum PageCommand {
         #[serde(rename = "place")]
         course_link: Option<String>,
         own_text: bool,
+    },
+    /// The names of the files that `prova grade` reads, and the titles of the sessions by name.
+    Contents {
+        answers: Vec<String>,
+        titles: serde_json::Value,
     },
     Diagnostics {
         found: Vec<serde_json::Value>,

@@ -1,4 +1,4 @@
-//! The worker's copy of the files that the browser stores, and the files that were dropped.
+//! The worker's copy of the workspace, and the files that were dropped.
 //!
 //! File names match those of the CLI, so that it can use an exported directory.
 
@@ -11,6 +11,8 @@ use prova_dashboard::hosting::FileStore;
 use prova_scenario::source::{ReadError, Sources};
 use prova_scenario::text_encoding::decode;
 
+use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX, kept_version_of};
+
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {
     files: BTreeMap<String, String>,
@@ -21,8 +23,10 @@ pub(crate) struct BrowserStore {
     /// The unmodified starter files. They are persisted only when a file in their folder first changes, so
     /// viewing an exercise does not write to storage.
     starter_files: BTreeSet<String>,
-    /// Dropped files, kept only for the lifetime of the tab.
+    /// The files that were dropped or written at the prompt, by their names in the prompt's folder.
     pub(crate) dropped: BTreeMap<String, Vec<u8>>,
+    /// Whether `dropped` follows the stored files of the dashboard.
+    is_dashboard: bool,
     /// A run's ID and the file contents that its `apply` steps used. Cluster dumps are redacted, and later
     /// uploads do not change these copies.
     applied: (usize, BTreeMap<String, String>),
@@ -30,7 +34,25 @@ pub(crate) struct BrowserStore {
 
 impl BrowserStore {
     pub(crate) fn new(files: BTreeMap<String, String>) -> BrowserStore {
-        BrowserStore { files, ..BrowserStore::default() }
+        let mut store = BrowserStore { files, ..BrowserStore::default() };
+        store.migrate_chapter_edits();
+        store
+    }
+
+    pub(crate) fn show_dashboard_files(&mut self) {
+        self.is_dashboard = true;
+        let names = self.files_in(DASHBOARD_FOLDER).into_iter().map(|(name, _)| name.clone());
+        Vec::from_iter(names).iter().for_each(|name| self.update_dropped(name));
+    }
+
+    fn update_dropped(&mut self, name: &str) {
+        let Some(short) = name.strip_prefix(DASHBOARD_FOLDER) else { return };
+        if self.is_dashboard && kept_version_of(name).is_none() {
+            match self.files.get(name) {
+                Some(text) => self.dropped.insert(short.to_owned(), text.clone().into_bytes()),
+                None => self.dropped.remove(short),
+            };
+        }
     }
 
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
@@ -41,7 +63,7 @@ impl BrowserStore {
         self.version
     }
 
-    /// The name and text of each file in `folder`, which ends with a slash.
+    /// The name and text of each file whose name begins with `folder`.
     pub(crate) fn files_in(&self, folder: &str) -> Vec<(&String, &String)> {
         let from_folder = self.files.range(folder.to_owned()..);
         from_folder.take_while(|(name, _)| name.starts_with(folder)).collect()
@@ -94,6 +116,7 @@ impl BrowserStore {
     pub(crate) fn remove(&mut self, name: &str) {
         self.version += 1;
         self.changed.extend(self.files.remove_entry(name).map(|(name, _)| name));
+        self.update_dropped(name);
     }
 
     /// Records a change that the browser has already persisted.
@@ -104,6 +127,7 @@ impl BrowserStore {
             Some(text) => self.files.insert(name.to_owned(), text),
             None => self.files.remove(name),
         };
+        self.update_dropped(name);
     }
 
     /// The first unused name among `stem`, `stem-2`, and so on.
@@ -120,6 +144,31 @@ impl BrowserStore {
         self.changed.insert(name.to_owned());
         self.store_with_starter_files(&backup, &text);
         Some(backup)
+    }
+
+    /// Keeps `text` as a version of the file `name`, unless it is kept already. Returns the version's name.
+    pub(crate) fn keep_version(&mut self, name: &str, suffix: &str, text: &str) -> String {
+        let mut versions = self.files_in(name).into_iter();
+        let same =
+            versions.find(|(other, kept)| kept_version_of(other) == Some(name) && *kept == text);
+        let version = same
+            .map_or_else(|| self.unused_name(&format!("{name}{suffix}"), ""), |own| own.0.clone());
+        self.update_cache(&version, Some(text.to_owned()));
+        self.changed.insert(version.clone());
+        version
+    }
+
+    /// Stores a file, and keeps another text that it had.
+    pub(crate) fn replace_and_keep(&mut self, name: &str, text: &str) {
+        if let Some(old) = self.user_text(name).filter(|old| *old != text).map(str::to_owned) {
+            self.keep_version(name, REPLACED_SUFFIX, &old);
+        }
+        self.store_file_only(name, text);
+    }
+
+    /// The names of the files that have changed since the last [`Self::take_writes`].
+    pub(crate) fn changed_names(&self) -> Vec<String> {
+        self.changed.iter().cloned().collect()
     }
 
     /// Takes the pending writes. `None` deletes a file.
@@ -166,7 +215,11 @@ impl FileStore for BrowserStore {
     }
 
     fn move_to_backup(&mut self, name: &str) -> Result<Option<String>, Infallible> {
-        Ok(self.rename_with_suffix(name, ".eski"))
+        // An unmodified starter file is not the learner's work.
+        if self.starter_files.contains(name) {
+            self.update_cache(name, None);
+        }
+        Ok(self.rename_with_suffix(name, REPLACED_SUFFIX))
     }
 }
 

@@ -29,10 +29,15 @@ prova_ui_texts::texts! {
             tr: "Koşu daha fazla uzatılamıyor. Devam etmek için baştan başlayın.",
             en: "The run cannot be extended any further. Start again to go on.",
         },
-        WorkNotStored {
-            tr: "Buradaki çalışmanız {size} KiB sınırını aştı; sayfa yenilenirse son değişiklikleriniz kaybolur.",
-            en: "Your work here exceeds {size} KiB, so a reload will lose your latest changes.",
+        FileNotStored {
+            tr: "{file} tarayıcıda saklanmıyor ve sayfa yenilenince kaybolur: yalnızca {size} MiB'a kadar olan metin dosyaları saklanır.",
+            en: "{file} is not stored, and will be gone after a reload: the browser stores only text files of up to {size} MiB.",
         },
+        NoSession {
+            tr: "Bu adresteki oturum bu tarayıcıda yok. Oturumun sahibinden, Paylaş düğmesiyle oluşturulmuş bir bağlantı isteyin.",
+            en: "The session of this address is not stored in this browser. Ask its owner for a link from Share.",
+        },
+        WantsNumber { tr: "Bu sorunun yanıtı bir sayıdır.", en: "This question asks for a number." },
         ScriptReplaced {
             tr: "Arızanız senaryodakinin yerini aldı: koşu, o arıza olmadan baştan oynatıldı.",
             en: "Your fault replaces the scripted one: the run was replayed without it.",
@@ -71,8 +76,8 @@ prova_ui_texts::texts! {
             en: "The moment of the link was not reached in {most} simulation steps, so the run was stopped here. Press Play to go on.",
         },
         NotStored {
-            tr: "Bu oturum {size} KiB'den büyük olduğu için tarayıcıda saklanmıyor. Koşudan çıkmadan önce indirin.",
-            en: "This session is larger than {size} KiB, so the browser does not store it. Download it before you leave the run.",
+            tr: "Bu oturum {size} MiB'tan büyük olduğu için tarayıcıda saklanmıyor. Koşudan çıkmadan önce indirin.",
+            en: "This session is larger than {size} MiB, so the browser does not store it. Download it before you leave the run.",
         },
         Unknown {
             tr: "Bağlantıdaki `{name}` bu Prova sürümünde yok. Dersler ve senaryolar ana sayfada listelenir.",
@@ -102,7 +107,7 @@ prova_ui_texts::texts! {
             en: "A page cannot open a port: a real kubectl needs the installed program (`prova serve`). For the built-in kubectl: K",
         },
         Added { tr: "Dosya eklendi. Kullanmak için: kubectl apply -f {file}", en: "The file was added. To use it: kubectl apply -f {file}" },
-        Downloaded { tr: "{file} indirildi. Açmak için: prova dashboard {file}", en: "{file} was downloaded. To open it: prova dashboard {file}" },
+        Downloaded { tr: "{file} indirildi. Açmak için: prova dashboard {argument}", en: "{file} was downloaded. To open it: prova dashboard {argument}" },
         Unreadable { tr: "{file} okunamıyor.", en: "{file} cannot be read." },
         NewerVersion {
             tr: "{file} daha yeni bir Prova sürümüyle yazılmış; okunmadı ve değiştirilmedi.",
@@ -115,8 +120,8 @@ prova_ui_texts::texts! {
         Merged { tr: "{file} buradaki ilerlemeyle birleştirildi.", en: "{file} was merged with the progress here." },
         Imported { tr: "İçe aktarılan dosya sayısı: {count}", en: "Files imported: {count}" },
         ImportPreferred {
-            tr: "İçe aktarılan yanıt alıştırmayı çözdüğü için {file} onunla değiştirildi; buradaki dosyanın yeni adı: {aside}",
-            en: "The imported answer solves the exercise, so it is now in {file}; the file that was here is {aside}",
+            tr: "İçe aktarılan çalışma daha ileride olduğu için {file} onunla değiştirildi; buradaki dosyanın yeni adı: {aside}",
+            en: "The imported work is further along, so it is now in {file}; the file that was here is {aside}",
         },
         ExportFails {
             tr: "Şu alıştırmaları daha önce çözmüştünüz, ama dışa aktarılan dosyaları artık geçmiyor: {names}. Öğretmeniniz bu dosyaları notlandıracak; düzeltip yeniden dışa aktarın.",

@@ -46,12 +46,12 @@ followUp[0]?.append(make("span", "actions", button("{{Kabuğu aç|Open the shell
   await show(trial);
   all("#terminal textarea")[0]?.focus();
 })));
-if (trial && !recall(`tried:${idOf(trial)}`)) {
+if (trial && !recall(`tried/${idOf(trial)}`)) {
   const spoilers = [...all("samp", trial), ...followUp];
   const uncover = () => {
     for (const part of spoilers) part.hidden = false;
     peek.remove();
-    remember(`tried:${idOf(trial)}`, true);
+    remember(`tried/${idOf(trial)}`, true);
   };
   for (const part of spoilers) part.hidden = true;
   for (const control of all("button", trial)) control.addEventListener("click", uncover);

@@ -3,7 +3,7 @@ import { all, find, make, reducedMotion, reveal } from "../dom.js";
 import { deliver, send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 import { isSheetOpen, setPrimary, setSheet } from "../panel/panel.js";
-import { chapter, formatScore } from "../progress.js";
+import { chapter, formatScore, progress } from "../progress.js";
 import { currentScene, scenes } from "./scenes.js";
 
 const MARGIN = 16;
@@ -11,7 +11,7 @@ const MARGIN = 16;
 const [bookOrder, shortCourse] = [all("a[rel=next]").at(0), all("a.short-course").at(0)];
 const routeLabel = all("#route-end").length ? "{{Kısa kursu bitir|Finish the short course}}" : "{{Kısa kursla devam|On with the short course}}";
 /** @param {Element} node */
-export const boxOf = (node) => node.getBoundingClientRect();
+const boxOf = (node) => node.getBoundingClientRect();
 /** @param {HTMLElement} node */
 const isShown = (node) => node.offsetParent !== null && !node.parentElement?.closest("details:not([open])");
 const edges = () => [Math.max(0, boxOf(find("header")).bottom), boxOf(find("#pager")).top];
@@ -47,7 +47,7 @@ async function finish(link) {
   const recorded = find("[aria-current=page]").dataset.exercises && deliver({ do: "read", chapter, finished: true });
   // The next chapter does not wait for the engine's download.
   if (state.progress) await recorded;
-  const done = all(".alistirma").filter((box) => box.querySelector(".badge:not(:empty)")).map((box) => box.id.replace("alistirma-", ""));
+  const done = all(".alistirma").filter((box) => progress().exercises[box.id.replace("alistirma-", "")] === "done").map((box) => box.id.replace("alistirma-", ""));
   remember("finished", [parseInt(chapter), formatScore(find("[aria-current=page]"), done)]);
   if (shortCourse) remember("short-course", link === shortCourse);
   location.assign(link?.getAttribute("href") ?? "index.html");

@@ -1,7 +1,7 @@
 // A chapter's predictions. The stage and the answer stay covered until the reader has chosen or skipped.
 import { all, button, fill, find, make, reveal, say } from "../dom.js";
 import { deliver, on } from "../engine.js";
-import { recall, remember, stored } from "../memory.js";
+import { answerOf, keepAnswer } from "../memory.js";
 import { chapter, onProgress, progress } from "../progress.js";
 
 const SKIPPED = -1;
@@ -14,8 +14,8 @@ function ask(form, watch) {
   const inputs = [...form.querySelectorAll("input")];
   const [actions, nudge, result] = [make("p", "actions"), make("span", { className: "nudge", role: "status" }), make("em", {})];
   const recorded = () => progress().chapters[chapter]?.guesses[name];
-  // A guess waits in the page's memory until the engine runs. Release 0.2.0 kept it under the stage's id.
-  const guess = () => recorded() ?? recall(id) ?? stored(id);
+  // A guess waits in the workspace until the engine runs.
+  const guess = () => recorded() ?? answerOf(id)?.value ?? null;
   const record = () => Prova.hasEngine && recorded() === undefined && Number(guess() ?? SKIPPED) >= 0 && deliver({ do: "predict", chapter, name, option: Number(guess()) });
 
   const update = () => {
@@ -34,7 +34,7 @@ function ask(form, watch) {
 
   /** @param {number} option */
   const commit = (option) => {
-    remember(id, option);
+    keepAnswer(id, { value: String(option) });
     update();
     record();
     // The form's controls are now disabled, and would drop the focus.

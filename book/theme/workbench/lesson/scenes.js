@@ -21,6 +21,7 @@ const BROWSER_VIEWS = new Map([["net", "map:services"], ["scheduler", "map:compo
 /** How long a moment outside any stage plays on, so that its effect shows. An election is over within milliseconds. */
 const EFFECT_MILLIS = new Map([["raft", 0], ["request", 1000]]);
 let current = scenes[0];
+let isPressing = false;
 /** How many scenes and commands the engine has not answered yet. */
 const pending = { scenes: 0, commands: 0 };
 
@@ -157,8 +158,11 @@ export async function watch(node) {
 
 /** Opens a figure, and presses its first button unless the student has changed its run. @param {HTMLElement} node */
 export async function pressFirstButton(node) {
+  if (isPressing) return;
+  isPressing = true;
   await show(node);
   if (node === current && !state.player?.changed) await send({ do: "press", key: figureOf(node).spec.buttons[0] });
+  isPressing = false;
 }
 
 /** @param {HTMLElement | undefined} scene @param {string} text */

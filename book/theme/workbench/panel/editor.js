@@ -1,11 +1,14 @@
 // The editor tab: the files of the scene or the exercise, and what `kubectl edit` or `vi` opens.
-import { button, debounced, fill, find, make, prose, redraw } from "../dom.js";
-import { draftKey, keepDraft, sampleManifest, saveDrafts, textOf } from "./drafts.js";
+import { all, button, debounced, fill, find, make, redraw } from "../dom.js";
+import { sampleManifest, saveDrafts } from "./drafts.js";
 import { emit, on, send, state } from "../engine.js";
+import { announce, beginEdit, cancelEdit, discard, finishEdit, interruptEdit, keepEdit, keptFiles } from "./kept.js";
+import { lint } from "./lint.js";
 import { bench, isVisible, present, selectTab } from "./panel.js";
 import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
 import { focusShell } from "./shell.js";
-import { beginEdit, discard, finishEdit, interruptEdit, isUnsaved, keepEdit, setAside, setLapsedDraftAside, unsavedTexts } from "./unsaved.js";
+import { DRAFTS, keep, originalOf, watch } from "../workspace.js";
+import { keepDraft, restore, setLapsedDraftAside, textOf } from "../versions.js";
 
 /** @type {Page.EditorView | undefined} */
 let view;
@@ -18,38 +21,16 @@ let shownText = "";
 let inner = null;
 
 /** @returns {Workbench.File[]} */
-const files = () => (awaited ? [awaited] : [...state.files ?? [], ...unsavedTexts().map((own) => ({ ...own, readonly: true }))]);
+const files = () => (awaited ? [awaited] : [...state.files ?? [], ...keptFiles()]);
 const current = () => files().find((file) => file.name === state.file) ?? files().find((file) => !file.readonly) ?? files().at(0);
 const typed = () => (inner?.before ?? "") + (view?.state.doc.toString() ?? "") + (inner?.after ?? "");
 /** @param {Workbench.File | undefined} file */
 const scenarioText = (file) => (file?.name.endsWith(".ron") && !file.readonly ? textOf(file) : "");
 const isGraded = () => state.exercise?.form === "files";
 
-/** @param {Workbench.File} file @param {Page.Doc} doc */
-async function lint(file, doc) {
-  const { before = "", after = "" } = inner ?? {};
-  const response = file.readonly ? null : await send({ do: "lint", name: file.name, text: before + doc.toString() + after });
-  const above = before.split("\n").length - 1;
-  const found = (response?.events.find((event) => event.do === "diagnostics")?.found ?? []).map((one) => ({ ...one, line: one.line - above, end_line: one.end_line - above }));
-  /** Prova counts columns in characters, the editor in UTF-16 units. @param {number} number @param {number} column */
-  const offset = (number, column) => {
-    const line = doc.line(Math.min(Math.max(number, 1), doc.lines));
-    return line.from + [...line.text].slice(0, column - 1).join("").length;
-  };
-  const first = found.find((one) => one.severity === "error");
-  fill(find("#problem"), ...(first ? prose(`{{Satır|Line}} ${first.line}: ${first.message}`) : []));
-  return found.map((one) => ({
-    from: offset(one.line, one.column),
-    to: offset(one.end_line, one.end_column),
-    severity: one.severity === "note" ? "info" : one.severity,
-    source: one.code,
-    message: [one.message, one.suggestions.length > 0 && `{{Öneri|Suggestion}}: ${one.suggestions.join(", ")}`, one.help].filter(Boolean).join("\n"),
-  }));
-}
-
-/** Lets the waiting command go on. @param {string} text */
-function release(text) {
-  if (awaited) finishEdit(awaited, text);
+/** Lets the waiting command go on. @param {(edit: Page.Edit) => unknown} end */
+function release(end) {
+  if (awaited) end(awaited);
   awaited = null;
   shownKey = "";
   emit("finishEdit", null);
@@ -75,7 +56,7 @@ async function addFile() {
 /** @param {Workbench.File} file @param {number} index The manifest to show, or -1 for the whole file. */
 function showPart(file, index) {
   const [text, part] = [textOf(file), inlineManifests(scenarioText(file))[index]];
-  inner = part ? { key: draftKey(file), index, before: text.slice(0, part.from), after: text.slice(part.to) } : null;
+  inner = part ? { key: file.path, index, before: text.slice(0, part.from), after: text.slice(part.to) } : null;
   shownKey = "";
   emit("file", file.name);
 }
@@ -87,7 +68,6 @@ function settingField(file, label, index) {
   field.oninput = () => {
     // Other characters could end the value, and with it this field.
     keepDraft(file, withPart(textOf(file), settingValues(textOf(file))[index], field.value.replace(/[^\w.]/g, "")));
-    emit("draft", null);
     showPart(file, inner?.index ?? -1);
   };
   return make("label", {}, make("code", {}, label), field);
@@ -101,9 +81,9 @@ function drawSettings(file) {
 
 /** @param {Workbench.File | undefined} file */
 function toolbar(file) {
-  if (awaited) return [make("b", {}, awaited.label), button("{{Vazgeç|Cancel}}", () => release(awaited?.text ?? "")), button("{{Kaydet ve kapat|Save and close}}", () => release(typed()), "due")];
+  if (awaited) return [make("b", {}, awaited.label), button("{{Vazgeç|Cancel}}", () => release(cancelEdit)), button("{{Kaydet ve kapat|Save and close}}", () => release(finishEdit), "due")];
   const names = files().flatMap((own) => {
-    const labels = [own.readonly ? `${own.label} (${isUnsaved(own) ? "{{kaydedilmemiş|unsaved}}" : "{{salt okunur|read-only}}"})` : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
+    const labels = [own.readonly ? `${own.label} (${originalOf(own.path) ? "{{saklanan|kept}}" : "{{salt okunur|read-only}}"})` : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
     return labels.map((label, index) => {
       const name = button(label, () => (index > 0 || inner ? showPart(own, index - 1) : emit("file", own.name)), "plain");
       name.ariaPressed = String(own === file && index - 1 === (inner?.index ?? -1));
@@ -111,29 +91,38 @@ function toolbar(file) {
     });
   });
   const list = make("span", "files", ...names, !isGraded() && button("+ {{Yeni dosya|New file}}", addFile, "plain"));
-  if (!file || !isUnsaved(file)) return [list, !isGraded() && file && button("▶ {{Uygula|Apply}}", () => apply(file))];
-  return [list, button("{{Metni sil|Discard}}", () => {
-    discard(file.name);
-    refresh();
-  }, "danger")];
+  if (file && originalOf(file.path)) return [list, button("{{Sil|Delete}}", () => discard(file), "danger"), button("{{Geri yükle|Restore}}", () => restoreKept(file))];
+  return [list, typeof file?.original === "string" && button("{{Özgün metin|Original}}", () => revert(file), "plain"), !isGraded() && file && button("▶ {{Uygula|Apply}}", () => apply(file))];
+}
+
+/** @param {Workbench.File} version */
+async function restoreKept(version) {
+  restore(version.path);
+  await send({ do: "layout" });
+  emit("file", state.files?.find(({ path }) => path === originalOf(version.path))?.name ?? "");
+}
+
+/** Returns to the chapter's text of a manifest. @param {Workbench.File} file */
+function revert(file) {
+  announce(keep(file.path, textOf(file)));
+  keepDraft(file, file.text);
+  send({ do: "save", files: { [file.name]: file.original ?? "" } });
 }
 
 function onChange() {
-  if (awaited && shownKey === "awaited") awaited.unsaved.text = typed();
+  if (awaited && shownKey === "awaited") awaited.typed = typed();
   if (awaited) return void keepEdit(awaited);
   // Just after a click on another file, the editor still holds the previous one.
-  const file = files().find((own) => draftKey(own) === shownKey);
-  if (!file) return;
-  // Another tab has typed, and its event has not arrived yet.
-  if (textOf(file) !== shownText) setAside(file.label, textOf(file));
+  const file = files().find((own) => own.path === shownKey);
+  if (!file || file.readonly) return;
+  // Another tab has typed, and the editor does not show that yet.
+  if (textOf(file) !== shownText) announce(keep(file.path, textOf(file)));
   shownText = typed();
   keepDraft(file, shownText);
-  refresh();
-  emit("draft", null);
 }
 
 function onSave() {
-  if (awaited) release(typed());
+  if (awaited) release(finishEdit);
   else if (isGraded()) emit("submit", null);
   else saveDrafts();
 }
@@ -141,20 +130,23 @@ function onSave() {
 async function draw() {
   if (bench.dataset.tab !== "editor" || !isVisible()) return;
   await Prova.load("editor.js");
-  state.files?.forEach(setLapsedDraftAside);
+  for (const version of state.files?.map(setLapsedDraftAside) ?? []) if (version) announce(version);
   const file = current();
   // The whole file is shown again if the text around the manifest has changed in another way.
-  if (inner && !(file && inner.key === draftKey(file) && textOf(file).startsWith(inner.before) && textOf(file).endsWith(inner.after))) [inner, shownKey] = [null, ""];
-  redraw(find("#editor .bar"), [files().map((own) => own.name), file?.name, !awaited, isGraded(), inner?.index], () => toolbar(file));
+  if (inner && !(file && inner.key === file.path && textOf(file).startsWith(inner.before) && textOf(file).endsWith(inner.after))) [inner, shownKey] = [null, ""];
+  // The buttons act on the file as it is when they are pressed.
+  const isRedrawn = redraw(find("#editor .bar"), [files().map((own) => own.path), file, !awaited, isGraded(), inner?.index], () => toolbar(file));
+  const chosen = isRedrawn && all("#editor .files [aria-pressed=true]")[0];
+  if (chosen) find("#editor .files").scrollLeft = chosen.offsetLeft + chosen.offsetWidth - find("#editor .files").clientWidth;
   drawSettings(file);
   find("#code").hidden = !file;
   if (!file) return;
-  const key = awaited ? "awaited" : draftKey(file);
+  const key = awaited ? "awaited" : file.path;
   if (key === shownKey && (awaited || typed() === textOf(file))) return;
-  [shownKey, shownText] = [key, awaited?.unsaved.text ?? textOf(file)];
+  [shownKey, shownText] = [key, awaited?.typed ?? textOf(file)];
   view ??= Prova.editorTools.view(find("#code"));
   const text = shownText.slice(inner?.before.length, shownText.length - (inner?.after.length ?? 0));
-  view.setState(Prova.editorTools.state({ ...file, name: inner ? `${file.name}.yaml` : file.name, text, lint: (doc) => lint(file, doc), onSave, onChange }));
+  view.setState(Prova.editorTools.state({ ...file, name: inner ? `${file.name}.yaml` : originalOf(file.name) ?? file.name, text, lint: (doc) => lint(file, doc, inner ?? {}), onSave, onChange }));
   fill(find("#problem"));
   view.scrollDOM.scrollTo(0, 0);
   if (!awaited) return;
@@ -171,11 +163,7 @@ on("layout", () => {
   if (bench.dataset.tab !== "editor") saveDrafts();
   refresh();
 });
-addEventListener("storage", ({ key }) => {
-  if (!/^prova:page:(draft|unsaved):/.test(key ?? "")) return;
-  refresh();
-  emit("draft", null);
-});
+watch({ onChange: ({ name }) => (name.startsWith(DRAFTS) || originalOf(name)) && refresh() });
 // Another tab may have discarded the stored copy.
 addEventListener("pagehide", () => keepEdit(awaited));
 on("edit_object", ({ name, text }) => {

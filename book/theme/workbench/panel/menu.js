@@ -1,9 +1,7 @@
-// The workbench's menu: share a link, open the dashboard, fill the screen, start over.
+// The workbench's menu: share a link, open the dashboard, fill the screen.
 import { button, find, make, say } from "../dom.js";
-import { dropDrafts, textOf } from "./drafts.js";
-import { emit, send, state, warn } from "../engine.js";
-import { dismiss, notify } from "./notices.js";
-import { setAside } from "./unsaved.js";
+import { send, warn } from "../engine.js";
+import { notify } from "./notices.js";
 
 const share = async () => (await send({ do: "share" }))?.events.find((event) => event.do === "share");
 
@@ -34,21 +32,3 @@ if (document.fullscreenEnabled) {
   const toggle = () => (document.fullscreenElement ? document.exitFullscreen() : find("#bench").requestFullscreen());
   find("#expert").before(button("{{Yansıt|Full screen}}", toggle, "plain"));
 }
-
-async function reset() {
-  dismiss();
-  // A scene starts over without asking, and that restores the manifests of the whole chapter.
-  const before = state.exercise ? [] : (state.files ?? []).map((file) => ({ ...file, text: textOf(file) }));
-  dropDrafts();
-  await send({ do: "reset" });
-  for (const { label, text } of before) if (!state.files?.some((file) => file.text === text)) setAside(label, text);
-  emit("layout", null);
-}
-
-find("#rewind").onclick = reset;
-find("#reset").onclick = () => {
-  if (!state.exercise) return reset();
-  const confirm = button("{{Baştan başla|Start over}}", reset, "danger");
-  notify(false, make("p", {}, "{{Bu görevde yaptığınız değişiklikler geri alınsın mı?|Take back your changes in this task?}}"), confirm);
-  confirm.focus();
-};

@@ -2,12 +2,21 @@
 import { all, button, fill, find, make, prose, say } from "../dom.js";
 import { on, send } from "../engine.js";
 
-/** @param {boolean} bad @param {Page.Child[]} content */
-export function notify(bad, ...content) {
-  fill(find("#notice"), make("div", bad ? "note bad" : "note", ...content, button("{{Kapat|Close}}", dismiss)));
+/** A warning of lost work stays while other notices come and go. */
+export const dismiss = () => fill(find("#notice"), ...all("#notice > .lasting"));
+
+/** Shows a notice below the present ones. @param {Page.Child[]} content */
+export function addNotice(...content) {
+  /** @type {HTMLElement} */
+  const note = make("div", "note", ...content, button("{{Kapat|Close}}", () => note.remove()));
+  return find("#notice").appendChild(note);
 }
 
-export const dismiss = () => fill(find("#notice"));
+/** @param {boolean} bad @param {Page.Child[]} content */
+export function notify(bad, ...content) {
+  dismiss();
+  addNotice(...content).classList.toggle("bad", bad);
+}
 
 on("message", ({ text, bad, anyway }) => notify(bad, make("p", {}, ...prose(text)), anyway && button("{{Yine de aç|Open anyway}}", () => {
   dismiss();

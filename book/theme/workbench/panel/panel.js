@@ -58,6 +58,11 @@ for (const tab of tabs) {
     next?.focus();
   };
 }
+// The first click of a double click changes what such a button does, so the second would undo it.
+addEventListener("click", (event) => {
+  const isToggle = event.target instanceof Element && event.target.closest("#breaks, .breaks, .watch");
+  if (isToggle && event.detail > 1) event.stopPropagation();
+}, true);
 find("#sheet").onclick = () => setSheet(!isSheetOpen());
 /** Moves the keyboard between the primary button of the text and the workbench. */
 function switchPane() {

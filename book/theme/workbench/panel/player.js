@@ -3,6 +3,7 @@ import { find, say } from "../dom.js";
 import { on, send, state } from "../engine.js";
 import { dismiss } from "./notices.js";
 import { isVisible } from "./panel.js";
+import { canUndoReset, undoReset } from "./reset.js";
 
 const slider = /** @type {HTMLInputElement} */ (find("#time"));
 /** How many presses of an arrow key cross the slider. */
@@ -20,6 +21,8 @@ async function seek() {
   isSeeking = false;
 }
 
+const showUndo = () => (find("#undo").hidden = !(state.player?.changed || canUndoReset()) || Boolean(state.exercise));
+
 on("player", (player) => {
   if (!player) return;
   Object.assign(slider, { min: player.from, max: player.until, disabled: false, ariaValueText: player.clock });
@@ -29,8 +32,9 @@ on("player", (player) => {
   find("#scene").classList.toggle("playing", player.playing);
   find("#scene").ariaBusy = String(player.seeking);
   find("#rewind").hidden = Boolean(state.exercise);
-  find("#undo").hidden = !player.changed || Boolean(state.exercise);
+  showUndo();
 });
+on("layout", showUndo);
 on("layout", () => !isVisible() && state.player?.playing && send({ do: "play", on: false }));
 
 slider.oninput = seek;
@@ -45,5 +49,6 @@ find("#play").onclick = () => void (state.player && send({ do: "play", on: !stat
 find("#undo").onclick = () => {
   // The notice may be the one that offers this button.
   dismiss();
-  send({ do: "undo" });
+  if (state.player?.changed) send({ do: "undo" });
+  else undoReset();
 };

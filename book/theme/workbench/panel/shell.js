@@ -1,7 +1,7 @@
 // Connects the terminal to the engine's shell, and offers the keys that a phone's keyboard lacks.
 import { all, button, debounced, fill, find, make, say } from "../dom.js";
 import { emit, on, send, state } from "../engine.js";
-import { recall, remember } from "../memory.js";
+import { setting } from "../memory.js";
 import { bench, isVisible, phone } from "./panel.js";
 
 const pane = find("#terminal");
@@ -13,6 +13,8 @@ let typedAhead = "";
 let focusedIncident = "";
 /** The number of characters that were typed at the prompt and not yet entered. */
 let unentered = 0;
+/** Whether long lines wrap. Unless the reader has chosen, they do until the shell prints a table. */
+let wraps = setting("wrap") !== "false";
 
 /** A task shows before its cluster is ready, and until then the engine has no prompt to type into. @param {string} data */
 function type(data) {
@@ -59,6 +61,10 @@ const followCursor = debounced(50, () => {
 });
 on("terminal", (data) => {
   if (!data) return;
+  if (wraps && setting("wrap") === null && /\S {3,}\S.* {3,}\S/.test(data)) {
+    wraps = false;
+    drawOverflow();
+  }
   terminal?.write(data);
   followCursor();
 });
@@ -72,13 +78,14 @@ const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "|": "|", "Ctrl+C": 
 const isCut = () => all(".xterm-rows span", pane).some((part) => part.textContent.trim() && part.getBoundingClientRect().right > pane.getBoundingClientRect().right + 2);
 const swipe = button("", () => (pane.scrollLeft = isCut() ? pane.scrollLeft + pane.clientWidth * 0.8 : 0));
 const wrap = button("", () => {
-  remember("wrap", !pane.matches(".wrapped"));
+  wraps = !wraps;
+  setting("wrap", wraps);
   drawOverflow();
 });
 
-/** Wraps long lines at the edge of the screen, unless the reader turned that off. It then shows whether some go on beyond the screen. */
+/** Wraps long lines at the edge of the screen, or else shows whether some go on beyond it. */
 function drawOverflow() {
-  const isWrapped = pane.classList.toggle("wrapped", recall("wrap") ?? true);
+  const isWrapped = pane.classList.toggle("wrapped", wraps);
   const hasMore = find("#shell").classList.toggle("cut", phone.matches && !isWrapped && isCut());
   say(wrap, isWrapped ? "{{Satırları bölmeden göster|Keep lines whole}}" : "{{Uzun satırları böl|Wrap long lines}}");
   say(swipe, hasMore ? "{{Satırların devamı|Swipe for the rest}} →" : "← {{Satır başı|Start of the lines}}");

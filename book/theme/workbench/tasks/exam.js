@@ -1,12 +1,26 @@
 // An exam: its code, its parts, the time left, and the file to hand in.
-import { button, fill, find, make, redraw, reveal, say } from "../dom.js";
-import { on, send, state } from "../engine.js";
+import { download } from "../archive.js";
+import { button, find, make, redraw, reveal, say } from "../dom.js";
+import { emit, on, send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 import { setSheet } from "../panel/panel.js";
+import { files, namesIn, originalOf } from "../workspace.js";
 
 const codeField = () => /** @type {HTMLInputElement} */ (find("[name=code]"));
 const clock = make("span", { className: "badge", role: "timer" });
 let timer = 0;
+/** The file that was last downloaded. @type {{ name: string, text: string } | null} */
+let downloaded = null;
+
+/** @param {string} code */
+const isStarted = (code) => files.has(`exam-${code.trim().toUpperCase()}.json`);
+
+/** Fills in the code of an exam in the workspace, and says whether the button starts a clock. @param {string | null} [code] */
+function offerExam(code) {
+  const stored = namesIn("exam-").findLast((name) => !originalOf(name))?.slice("exam-".length, -".json".length);
+  codeField().value = code ?? recall("exam") ?? stored ?? "";
+  say(find("#start form button"), `${isStarted(codeField().value) ? "{{Sınava devam et|Continue the exam}}" : "{{Sınavı başlat|Start the exam}}"} →`);
+}
 
 /** @param {number} part */
 export function goToPart(part) {
@@ -25,8 +39,8 @@ export async function startExam() {
 /** A link only fills in a new code, because opening an exam starts its clock. @param {URLSearchParams} address @returns {Workbench.Request | null} */
 export function examRequest(address) {
   const code = address.get("code");
-  codeField().value = code ?? recall("exam") ?? "";
-  return code && code === recall("exam") ? { do: "exam", code, part: Math.max(0, parseInt(address.get("part") ?? "") - 1 || 0) } : null;
+  offerExam(code);
+  return code && isStarted(code) ? { do: "exam", code, part: Math.max(0, parseInt(address.get("part") ?? "") - 1 || 0) } : null;
 }
 
 export const handIn = () => send({ do: "hand_in" });
@@ -40,14 +54,34 @@ function showTime() {
   timer = setTimeout(showTime, 1000);
 }
 
-/** The handed-in file has no verdicts, so the page remembers the last one of each part. @param {number} part */
-const solvedKey = (part) => `solved:${state.exam?.code}:${part}`;
+/** @param {Workbench.Exam["parts"][number]} part @param {boolean} isOpen */
+function markOf({ touched, passed }, isOpen) {
+  const status = state.exercise?.verdict?.status;
+  if (!touched) return "";
+  if (isOpen ? status === "grading" : passed === null) return " …";
+  return (isOpen ? status === "passed" : passed) ? " ✓" : " ✎";
+}
+
+/** Says whether the downloaded file still has the present answers. */
+function drawReceipt() {
+  const box = find("#receipt");
+  const isCurrent = downloaded && answersIn(downloaded.text) === answersIn(files.get(downloaded.name));
+  redraw(box, [downloaded?.name, isCurrent, state.exam?.file], () => {
+    if (downloaded?.name !== state.exam?.file) return [];
+    const head = isCurrent ? `✓ {{Dosyanız indirildi|Your file is downloaded}}: ${downloaded?.name}` : "{{İndirdiğinizden beri yanıtlarınız değişti|Your answers have changed since the download}}";
+    const advice = isCurrent ? "{{Bu dosyayı öğretmeninize gönderin; sayfa kendisi hiçbir şey göndermez.|Send it to your teacher: this page sends nothing itself.}}" : "{{Yeniden indirin ve öğretmeninize yeni dosyayı gönderin.|Download them again, and send your teacher the new file.}}";
+    return [make("div", isCurrent ? "note good" : "note hint", make("b", {}, head), make("p", {}, advice), button("{{Yeniden indir|Download again}}", handIn))];
+  });
+}
+
+/** @param {string} [text] An exam's file. */
+const answersIn = (text = "{}") => JSON.stringify(JSON.parse(text).parts?.flat().filter((/** @type {string} */ line) => !line.startsWith("at ")));
 
 function drawParts() {
-  const { exam, exercise } = state;
+  const { exam } = state;
   if (!exam) return;
-  if (exercise && exercise.verdict?.status !== "grading") remember(solvedKey(exam.part), exercise.verdict?.status === "passed" || null);
-  const marks = exam.parts.map(({ touched }, index) => (!touched ? "" : recall(solvedKey(index)) ? " ✓" : " ✎"));
+  const marks = exam.parts.map((part, index) => markOf(part, index === exam.part));
+  drawReceipt();
   redraw(find("#parts"), [exam, marks], () => [...marks.map((mark, index) => {
     const part = button(`{{Soru|Part}} ${index + 1}${mark}`, () => goToPart(index));
     part.ariaPressed = String(index === exam.part);
@@ -60,11 +94,20 @@ function drawParts() {
 for (const name of /** @type {const} */ (["exam", "exercise"])) on(name, () => queueMicrotask(drawParts));
 
 on("download", ({ name, text }) => {
-  const link = make("a", { download: name, href: URL.createObjectURL(new Blob([text], { type: "application/octet-stream" })) }, name);
-  link.click();
-  if (!state.exam) return;
+  download(name, text);
+  if (name !== state.exam?.file) return;
+  downloaded = { name, text };
   setSheet(false);
-  fill(find("#receipt"), make("div", "note good", make("b", {}, "✓ {{Dosyanız indirildi|Your file is downloaded}}: ", link),
-    make("p", {}, "{{Bu dosyayı öğretmeninize gönderin; sayfa kendisi hiçbir şey göndermez. Başka bir değişiklik yaparsanız yeniden indirin.|Send it to your teacher: this page sends nothing itself. If you change anything, download it again.}}")));
+  drawReceipt();
   reveal(find("#receipt"));
 });
+on("terminal", () => downloaded && drawReceipt());
+
+if (find("#start").dataset.page === "exam") {
+  codeField().addEventListener("input", () => offerExam(codeField().value));
+  // An import may bring an exam.
+  on("message", () => {
+    if (!state.exam) offerExam(codeField().value || null);
+    emit("layout", null);
+  });
+}

@@ -1,52 +1,35 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
-import { button, fill, find, make, prose, redraw, reveal, say } from "../dom.js";
-import { answerKey, dropSavedAnswers, saveDrafts } from "../panel/drafts.js";
-import { emit, load, on, send, state } from "../engine.js";
-import { choiceField, orderField, textField } from "./fields.js";
-import { recall, remember } from "../memory.js";
+import { button, fill, find, load, make, prose, redraw, reveal, say } from "../dom.js";
+import { saveDrafts } from "../panel/drafts.js";
+import { emit, on, send, state } from "../engine.js";
+import { followVerdict, forgoStoredOutcome, storedOutcome } from "./last-verdict.js";
+import { uncheckedIn } from "../memory.js";
 import { dismiss, notify } from "../panel/notices.js";
-import { present, selectTab, setSheet } from "../panel/panel.js";
+import { selectTab, setSheet } from "../panel/panel.js";
+import { drawQuestions, dropCheckedAnswers, fields, form, typedAnswers } from "./questions.js";
+import { canUndoReset, undoReset } from "../panel/reset.js";
+import { drawSolution, drawTask } from "./task-text.js";
 import { drawReview, drawVerdict } from "./verdict.js";
+import { isPageFile, watch } from "../workspace.js";
 
-const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
+const [text, verdict] = [make("div", {}), make("div", { id: "verdict", role: "status" })];
 const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions")];
-/** @type {Map<string, Page.Field>} */
-const fields = new Map();
 let awaitsVerdict = false;
 let isSubmitting = false;
 /** @type {Workbench.Exercise | null} */
 let previous = null;
-/** The task that is shown ahead of the engine. @type {{ id: string } | null} */
+/** The task that is shown ahead of the engine. @type {Page.Task | null} */
 let preview = null;
 
 /** A busy engine may take seconds to say that it has begun to grade. */
 export const isCheckPending = () => isSubmitting;
 
-/** @param {Workbench.Block[]} blocks */
-function drawTask(blocks) {
-  const root = make("div", {});
-  /** @param {"ul" | "table"} tag */
-  const group = (tag) => (root.lastElementChild?.matches(tag) ? root.lastElementChild : root.appendChild(make(tag, {})));
-  for (const block of blocks) {
-    if (block.kind === "row") group("table").append(make("tr", {}, ...block.cells.map((cell) => make("td", {}, ...prose(cell)))));
-    else if (block.kind === "item") group("ul").append(make("li", {}, ...prose(block.text)));
-    else if (block.kind === "code") root.append(make("pre", { tabIndex: 0 }, block.text));
-    else root.append(make(block.kind === "heading" ? "h2" : block.kind === "quote" ? "blockquote" : "p", {}, ...prose(block.text)));
-  }
-  return root;
-}
-
-/** @param {string} id @param {Workbench.Question} question */
-function drawQuestion(id, { name, ask, input, options, unit, answer: stored, error }) {
-  const answer = recall(answerKey(id, name)) ?? stored;
-  const isTime = unit === "s";
-  const suffix = isTime ? "{{saniye (ya da birimiyle: 7 dk)|seconds (or with a unit: 7 min)}}" : unit;
-  const field = input === "choice" ? choiceField(name, options, answer) : input === "order" ? orderField(options, answer) : textField(ask, input === "number", suffix, answer);
-  // A phone's number pad has no letters for the unit.
-  if (isTime) find("input", field.node).inputMode = "text";
-  fields.set(name, field);
-  field.node.addEventListener(input === "order" ? "click" : "input", () => remember(answerKey(id, name), field.value()));
-  return make("fieldset", {}, make("legend", {}, ...prose(ask.replace(` (${options.join(", ")})`, ""))), field.node, error && make("p", { className: "nudge", role: "alert" }, ...prose(error)));
+/** The verdict that the page shows for a task, and whether the answer has changed since. @param {Page.Task} task */
+export function standing({ id, form: kind }) {
+  const exercise = state.exercise?.id === id ? state.exercise : null;
+  const outcome = storedOutcome(id) ?? { verdict: exercise?.verdict ?? null, debrief: exercise?.debrief ?? null };
+  const isEdited = kind !== "incident" && !isSubmitting && uncheckedIn(id).length > 0;
+  return { outcome, isChanged: Boolean(exercise?.changed || isEdited && outcome.verdict) };
 }
 
 export async function check() {
@@ -57,11 +40,13 @@ export async function check() {
     find("input", blank.node).focus({ preventScroll: true });
     return reveal(blank.node, "center");
   }
+  const answers = typedAnswers();
   isSubmitting = true;
+  forgoStoredOutcome(preview?.id ?? state.exercise?.id ?? "");
   emit("layout", null);
   const isGraded = await saveDrafts() && state.exercise?.form === "files";
-  if (!isGraded) await send({ do: "check", answers: fields.size ? Object.fromEntries([...fields].map(([name, field]) => [name, field.value()])) : undefined });
-  dropSavedAnswers();
+  if (!isGraded) await send({ do: "check", answers: fields.size ? answers : undefined });
+  dropCheckedAnswers(answers);
   isSubmitting = false;
   emit("layout", null);
   awaitsVerdict = true;
@@ -105,23 +90,6 @@ function offerSolution() {
   confirm.focus();
 }
 
-/** In a solution of several files, each begins with its name in a comment. */
-const FILE_SEPARATOR = /^---\n(?=# \S+\.ya?ml$)/m;
-
-/** @param {string} code @param {Workbench.Exercise["form"]} kind */
-function drawSolution(code, kind) {
-  const listing = make("pre", {}, code);
-  const run = button("▶ {{Komutları çalıştır|Run the commands}}", () => {
-    present("shell");
-    send({ do: "run", text: code });
-  });
-  const copy = button("{{Kopyala|Copy}}", () => {
-    getSelection()?.selectAllChildren(listing);
-    if (document.execCommand("copy")) say(copy, "✓ {{Kopyalandı|Copied}}");
-  });
-  return [listing, kind === "incident" ? run : kind === "files" && copy];
-}
-
 const WHERE = {
   files: "{{Dosyayı düzenleyicide değiştirin, sonra denetleyin.|Change the file in the editor, then check it.}}",
   incident: "{{Kabukta `sleep 30` zamanı ilerletir, `help` komutları listeler.|In the shell, `sleep 30` lets time pass, and `help` lists the commands.}}",
@@ -129,13 +97,39 @@ const WHERE = {
 };
 
 /** @param {Page.Task} exercise */
-function drawSheet(exercise) {
-  const { id, title, task, questions } = exercise;
+function drawTitle({ title }) {
   find("#task").hidden = false;
   say(find("h1"), title);
   document.title = `${title} - Prova`;
-  if (redraw(text, [id, task], () => [drawTask(task), make("p", "kaynak", ...prose(WHERE[exercise.form]))])) fields.clear();
-  redraw(form, [id, task, questions], () => questions.map((question) => drawQuestion(id, question)));
+}
+
+/** @param {Page.Task} exercise */
+function drawSheet(exercise) {
+  const { id, task } = exercise;
+  redraw(text, [id, task], () => [drawTask(task), make("p", "kaynak", ...prose(WHERE[exercise.form]))]);
+  drawQuestions(exercise);
+  const [{ outcome, isChanged }, live] = [standing(exercise), state.exercise?.id === id ? state.exercise : null];
+  const [canShow, review] = [live?.locked === false, live?.review ?? null];
+  redraw(verdict, [id, outcome.verdict, outcome.debrief, review, isChanged, canShow], () => [...drawVerdict(outcome, { canShow, isChanged }), ...drawReview(review)]);
+}
+
+/** @param {Workbench.Exercise} exercise */
+function drawActions(exercise) {
+  const { hints_left: left, solution } = exercise;
+  const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution, exercise.form !== "questions"];
+  redraw(actions, [offers, left, canUndoReset()], () => [
+    offers[0] && button(`{{İpucu al|Get a hint}} (${left})`, () => ask("hint")),
+    offers[1] && button("{{Çözümü göster|Show the solution}}", offerSolution, "plain"),
+    offers[2] && button("{{Baştan başla|Start over}}", () => find("#reset").click(), "plain"),
+    canUndoReset() && button("{{Baştan başlamayı geri al|Undo Start over}}", undoReset, "plain"),
+  ]);
+}
+
+/** Follows the drafts, which change without the engine. */
+function refresh() {
+  const task = preview ?? state.exercise;
+  if (task) drawSheet(task);
+  if (!preview && state.exercise) drawActions(state.exercise);
 }
 
 /** Shows a task from the site's own data until `opening` has ended. @param {string} prefix @param {Promise<unknown>} opening @param {(task: Page.Task) => void} onShown */
@@ -144,13 +138,14 @@ export async function previewTask(prefix, opening, onShown) {
   const tasks = await Promise.race([opening.then(() => null), loaded]);
   const [task, twin] = tasks?.filter(({ id }) => id.startsWith(prefix)) ?? [];
   if (!task || twin || task.id === state.exercise?.id) return;
-  const own = (preview = { id: task.id });
+  preview = task;
+  drawTitle(task);
   drawSheet(task);
-  for (const part of [verdict, help, actions]) redraw(part, null, () => []);
+  for (const part of [help, actions]) redraw(part, null, () => []);
   onShown(task);
   await opening;
   // The engine refused it, so the page must show what is open instead.
-  if (preview !== own || state.failure) return;
+  if (preview !== task || state.failure) return;
   preview = null;
   emit("exercise", state.exercise ?? null);
 }
@@ -159,25 +154,22 @@ on("exercise", (exercise) => {
   if (preview && preview.id !== exercise?.id) return;
   find("#task").hidden = !exercise;
   if (!exercise) return;
-  const { id, hints, hints_left: left, cause, solution } = exercise;
-  drawSheet(exercise);
+  const { hints, cause, solution } = exercise;
   preview = null;
-  redraw(verdict, [id, exercise.verdict, exercise.debrief, exercise.review], () => [...drawVerdict(exercise), ...drawReview(exercise.review)]);
+  followVerdict(exercise);
+  drawTitle(exercise);
+  refresh();
   redraw(help, [hints, cause, solution], () => [
     ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
     cause && make("div", "note", make("p", {}, ...prose(cause))),
-    solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), ...solution.split(FILE_SEPARATOR).flatMap((code) => drawSolution(code, exercise.form))),
-  ]);
-  const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution, exercise.form !== "questions"];
-  redraw(actions, [offers, left], () => [
-    offers[0] && button(`{{İpucu al|Get a hint}} (${left})`, () => ask("hint")),
-    offers[1] && button("{{Çözümü göster|Show the solution}}", offerSolution, "plain"),
-    offers[2] && button("{{Baştan başla|Start over}}", () => find("#reset").click(), "plain"),
+    solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), ...drawSolution(solution, exercise.form)),
   ]);
   showOutcome(exercise);
   showVerdict();
 });
 on("submit", check);
+on("layout", refresh);
+watch({ onChange: ({ name }) => isPageFile(name) && queueMicrotask(refresh) });
 form.addEventListener("submit", (event) => {
   event.preventDefault();
   check();
@@ -188,5 +180,4 @@ form.addEventListener("keydown", (event) => {
   event.preventDefault();
   if (!isSubmitting) check();
 });
-form.addEventListener("input", ({ target }) => target instanceof Element && target.closest("fieldset")?.querySelector(".nudge")?.remove());
 fill(find("#task"), text, form, verdict, help, actions);

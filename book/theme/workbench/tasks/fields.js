@@ -31,3 +31,16 @@ export function orderField(options, answer) {
   node.append(...answer.split(",").flatMap((number) => items[Number(number) - 1] ?? []));
   return { node, value: () => all("li", node).map((own) => items.findIndex((item) => item === own) + 1).join() };
 }
+
+/** The form of an answer that is the same in both languages. @param {Page.Options} question @param {string} value */
+export function toIdentity({ input, options, keys }, value) {
+  if (input === "order") return value.split(",").map((number) => keys[Number(number) - 1]).join("\n");
+  return input === "choice" ? keys[options.indexOf(value)] ?? value : value;
+}
+
+/** The value of a field for a stored answer. An order that 0.13.0 stored has the numbers of its own language. @param {Page.Options} question @param {Page.Answer} answer */
+export function fromIdentity({ input, options, keys }, { value, lang }) {
+  if (input === "order" && lang) return lang === "{{tr|en}}" ? value : null;
+  if (input === "order") return value.split("\n").map((key) => keys.indexOf(key) + 1).join();
+  return input === "choice" ? options[keys.indexOf(value)] ?? value : value;
+}

@@ -33,16 +33,22 @@ export function drawReview(review) {
   return [make("h3", {}, review.title), make("p", "kaynak", review.method), make("ol", "review", ...commands), chart];
 }
 
-/** @param {Workbench.Exercise} exercise @returns {Page.Child[]} */
-export function drawVerdict({ verdict, debrief, locked }) {
+/** @param {Page.Outcome} outcome @param {{ canShow: boolean, isChanged: boolean }} options @returns {Page.Child[]} */
+export function drawVerdict({ verdict, debrief }, { canShow, isChanged }) {
+  const hasFailed = verdict?.status === "failed" || verdict?.status === "invalid";
+  if (isChanged) {
+    const note = make("div", "note hint", make("h2", {}, "{{Değişti, denetlenmedi|Changed, not checked}}"), make("p", {}, "{{Şimdiki yanıtınızın sonucunu görmek için yeniden denetleyin.|Check again to get a verdict on your present answer.}}"));
+    // The student needs the failed checks while correcting the answer.
+    return hasFailed ? [note, make("h3", {}, "{{Son denetim|The last check}}"), ...drawVerdict({ verdict, debrief }, { canShow, isChanged: false })] : [note];
+  }
   if (!verdict) return [];
   const { status, error, note, seeds } = verdict;
   const summary = make("p", {}, ...prose(verdict.summary));
   if (status === "grading") {
     return [make("div", "note", summary, make("progress", { ariaLabel: "{{Denetleniyor|Checking}}", max: seeds?.all || 1, value: seeds?.done ?? 0 }))];
   }
-  const checks = make("ul", "checks", ...verdict.checks.toSorted((one, other) => Number(one.held) - Number(other.held)).map((check) => drawCheck(check, !locked)));
-  if (status !== "passed") {
+  const checks = make("ul", "checks", ...verdict.checks.toSorted((one, other) => Number(one.held) - Number(other.held)).map((check) => drawCheck(check, canShow)));
+  if (hasFailed) {
     const head = make("h2", {}, status === "invalid" ? "{{Yanıtınız okunamadı|Your answer cannot be read}}" : "{{Henüz olmadı|Not yet}}");
     return [make("div", "note bad", head, summary, note && make("p", {}, ...prose(note)), error && make("pre", { tabIndex: 0 }, error)), checks];
   }

@@ -188,8 +188,12 @@ fn copy_theme(root: &Path, out: &Path, lang: Lang) -> std::io::Result<()> {
     let assets = ["css", "js"].into_iter().flat_map(|extension| list_files(&from, extension));
     assets.filter(|name| !name.starts_with("dashboard")).try_for_each(|name| {
         let bytes = std::fs::read(from.join(&name))?;
-        let sheet = str::from_utf8(&bytes).ok().filter(|_| name.ends_with(".css"));
-        let compact = sheet.map(theme_bundle::compact_css);
+        let compact = match str::from_utf8(&bytes) {
+            Ok(sheet) if name.ends_with(".css") => Some(theme_bundle::compact_css(sheet)),
+            // Every page loads this script, so it counts towards their size limit.
+            Ok(script) if name == "kopyala.js" => Some(theme_bundle::compact_script(script)),
+            Ok(_) | Err(_) => None,
+        };
         std::fs::write(to.join(&name), compact.map_or(bytes, String::into_bytes))
     })
 }

@@ -2,19 +2,25 @@
 //!
 //! Its template has both languages side by side, as `{{Turkish|English}}`.
 
+use std::path::Path;
+
 use crate::ui_texts::Lang;
 
-use super::theme_bundle::compact_script;
+use super::theme_bundle::{compact_script, link};
 
 /// The chapters load this script too, so it counts towards their size limit.
 const ENGINE_LOADER: &str = "engine-loader.js";
 
+/// The script that is linked from the modules which the dashboard shares with the other pages.
+const SHARED_MODULES: &str = "dashboard-work.js";
+
 /// The theme files that the page loads.
-const ASSETS: [&str; 7] = [
+const ASSETS: [&str; 8] = [
     "dashboard.css",
+    "my-work.css",
     ENGINE_LOADER,
+    SHARED_MODULES,
     "dashboard-screen.js",
-    "dashboard-storage.js",
     "dashboard-input.js",
     "dashboard-files.js",
     "dashboard.js",
@@ -27,14 +33,20 @@ pub(crate) fn page_files(lang: Lang, engine: Option<&str>) -> Vec<(String, Strin
     let page = select_language(theme_file("dashboard.html"), lang)
         .replace(" data-engine=\"\"", &attribute);
     let assets = ASSETS.into_iter().map(|name| {
-        let source = theme_file(name);
-        let text = if name == ENGINE_LOADER { compact_script(source) } else { source.to_owned() };
+        let text = match name {
+            ENGINE_LOADER => compact_script(theme_file(name)),
+            SHARED_MODULES => {
+                let read = |file: &Path| Ok(theme_file(file).to_owned());
+                link(&Path::new("workbench").join(name), &read, lang).unwrap_or_default()
+            }
+            _ => theme_file(name).to_owned(),
+        };
         (format!("theme/{name}"), text)
     });
     std::iter::once(("dashboard.html".to_owned(), page)).chain(assets).collect()
 }
 
-fn theme_file(name: &str) -> &'static str {
+fn theme_file(name: impl AsRef<Path>) -> &'static str {
     prova_book::THEME.get_file(name).and_then(|file| file.contents_utf8()).unwrap_or_default()
 }
 

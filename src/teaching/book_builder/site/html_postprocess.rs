@@ -152,7 +152,14 @@ pub fn extract_page_sections(page: &str) -> Vec<[String; 3]> {
         };
         let heading =
             if number == 0 { String::new() } else { html_to_text(&format!("<{heading}")) };
-        found.push([anchor.to_owned(), heading, html_to_text(text)]);
+        // Each row of the glossary has an anchor, and so is a section of its own.
+        let mut rows = text.split("<td><span id=\"");
+        found.push([anchor.to_owned(), heading, html_to_text(rows.next().unwrap_or_default())]);
+        for (anchor, row) in rows.filter_map(|row| row.split_once('"')) {
+            let cells = html_to_text(&format!("<{row}"));
+            let (terms, meaning) = cells.rsplit_once('\n').unwrap_or((&cells, ""));
+            found.push([anchor.to_owned(), terms.replace('\n', " · "), meaning.to_owned()]);
+        }
     }
     found
 }
@@ -213,6 +220,12 @@ mod tests {
         let found = extract_page_sections(page);
         assert_eq!(found[0], ["", "", "Bir & iki."]);
         assert_eq!(found[1], ["b", "B", "Üç dört"]);
+    }
+
+    #[test]
+    fn a_glossary_row_is_a_section_named_after_its_terms() {
+        let page = "<main><h1>A</h1><tr><td><span id=\"node\" lang=\"en\">node</span></td><td>düğüm</td><td>A machine</td></tr></main>";
+        assert_eq!(extract_page_sections(page)[1], ["node", "node · düğüm", "A machine"]);
     }
 
     #[test]

@@ -12,8 +12,17 @@ use crate::ui_texts::Lang;
 use super::dashboard_page::select_language;
 
 /// The modules that a page loads. Each becomes a script of the same name.
-const ENTRY_POINTS: [&str; 6] =
-    ["site.js", "inline.js", "recordings.js", "chapter.js", "task.js", "live.js"];
+const ENTRY_POINTS: [&str; 9] = [
+    "site.js",
+    "inline.js",
+    "recordings.js",
+    "chapter.js",
+    "task.js",
+    "live.js",
+    "my-work.js",
+    "chapter-later.js",
+    "migration.js",
+];
 
 /// Writes one script for each entry point of the theme in `from`.
 pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()> {
@@ -23,33 +32,44 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
         return Ok(());
     }
     for entry in ENTRY_POINTS {
-        // Wrap the script in a block, so that `$`, the module table, does not become a global variable.
-        let mut script =
-            String::from("\"use strict\";{const $=(globalThis.Prova??={}).modules??={};\n");
-        append_module(&folder.join(entry), &mut BTreeSet::new(), &mut script)?;
-        script.push_str("}\n");
-        std::fs::write(to.join(entry), select_language(&script, lang))?;
+        let read = |file: &Path| {
+            std::fs::read_to_string(file)
+                .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))
+        };
+        std::fs::write(to.join(entry), link(&folder.join(entry), &read, lang)?)?;
     }
     Ok(())
+}
+
+type ReadModule<'r> = &'r dyn Fn(&Path) -> io::Result<String>;
+
+/// The script of a module and of all that it imports.
+pub(super) fn link(entry: &Path, read: ReadModule<'_>, lang: Lang) -> io::Result<String> {
+    // Wrap the script in a block, so that `$`, the module table, does not become a global variable.
+    let mut script =
+        String::from("\"use strict\";{const $=(globalThis.Prova??={}).modules??={};\n");
+    append_module(entry, read, &mut BTreeSet::new(), &mut script)?;
+    script.push_str("}\n");
+    Ok(select_language(&script, lang))
 }
 
 /// Appends a module to the script, after the modules that it imports. A module that is bundled into two
 /// scripts still runs only once. Returns the module's key, which is its file name without the folder.
 fn append_module(
     file: &Path,
+    read: ReadModule<'_>,
     seen: &mut BTreeSet<String>,
     script: &mut String,
 ) -> io::Result<String> {
     let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let source = std::fs::read_to_string(file)
-        .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))?;
+    let source = read(file)?;
     if !seen.insert(name.clone()) {
         return Ok(name);
     }
     let (mut body, mut exports) = (String::new(), Vec::new());
     for line in source.lines().map(str::trim).filter(|line| is_code(line)) {
         if let Some((names, module)) = parse_import(line) {
-            let key = append_module(&file.with_file_name(module), seen, script)?;
+            let key = append_module(&file.with_file_name(module), read, seen, script)?;
             body.extend(["const", &compact_line(names), "=", &table_entry(&key), ";\n"]);
         } else if let Some(item) = line.strip_prefix("export ") {
             exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));

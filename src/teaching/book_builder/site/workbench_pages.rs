@@ -87,6 +87,7 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         };
         page.replace(&link, &format!("{link} data-exercises=\"{count}\"{early}{route}{optional}"))
     });
+    let page = page.replace("<a data-chapter ", "<a ");
     // An appendix needs the workbench only if it has commands.
     let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");
     let has_scenes = is_lesson && name != "index.html" && page.contains(" data-run=\"");
@@ -100,6 +101,7 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         // An inline script adds the CSS class `bench` before the first paint, so the workbench layout applies
         // only when JavaScript is enabled.
         style("workbench")
+            + &if has_scenes { String::new() } else { style("task") }
             + "<script>document.documentElement.classList.add('bench')</script>\n"
             + &script(if has_scenes { "chapter" } else { "task" })
     } else if is_inline || has_recordings {
@@ -107,7 +109,7 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         let needed = scripts.into_iter().filter(|(is_needed, _)| *is_needed);
         needed.fold(style("inline"), |head, (_, name)| head + &script(name))
     } else {
-        script("site")
+        style("appendix") + &script("site")
     };
     let panel = template("panel.html", book).filter(|_| is_beside || is_inline);
     let page = if is_beside { figure_html::for_workbench(&page) } else { page };

@@ -1,8 +1,11 @@
 //! Parses typed answers: durations in words, numbers with units, and multiple-choice answers.
 
-use crate::simulation_texts::{Key as _, fold_case_and_diacritics};
+use crate::simulation_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::exercise_schema::{Exercise, ExerciseQuestion, ExpectedAnswer};
+
+/// Begins the sentence that translates the names in an English task. It lists no choices.
+const TURKISH_NAMES: &str = "Turkish names:";
 
 crate::texts! {
     pub enum AnswerText {
@@ -79,12 +82,26 @@ impl Exercise {
         let ExpectedAnswer::Text(expected) = &question.is else { return Vec::new() };
         let (right, task) = (expected.is.as_str(), self.text().replace('\n', " "));
         let sentences = task.rsplit(". ").flat_map(|part| part.rsplit("? "));
-        let listed = sentences.map(|sentence| sentence.split('`').skip(1).step_by(2).collect());
+        let listed = sentences
+            .filter(|sentence| !sentence.contains(TURKISH_NAMES))
+            .map(|sentence| sentence.split('`').skip(1).step_by(2).collect());
         let yes_or_no: Vec<&str> = AnswerText::YesOrNo.text(self.lang).split(" · ").collect();
         let mut lists =
             std::iter::once(yes_or_no).chain(listed).filter(|_| right.parse::<u64>().is_err());
         let found = lists.find(|words| words.len() > 1 && words.contains(&right));
         found.into_iter().flatten().map(str::to_owned).collect()
+    }
+
+    /// The Turkish form of an option that is given in either language. It identifies the option in both.
+    pub fn option_key<'e>(&'e self, word: &'e str) -> &'e str {
+        let [turkish, english] =
+            [Lang::Tr, Lang::En].map(|lang| AnswerText::YesOrNo.text(lang).split(" · "));
+        let translated = self.other_words.iter().map(|(other, own)| match self.lang {
+            Lang::Tr => (own.as_str(), other.as_str()),
+            Lang::En => (other.as_str(), own.as_str()),
+        });
+        let found = translated.chain(turkish.zip(english)).find(|(_, english)| *english == word);
+        found.map_or(word, |(turkish, _)| turkish)
     }
 
     /// Whether an answer to one of the questions may begin with `ch`.

@@ -134,6 +134,13 @@ impl Quiz {
         }
     }
 
+    /// Whether `answer` has the form that the question asks for, and so can count as an attempt.
+    pub fn can_read(&self, answer: &str) -> bool {
+        let QuizKind::Number(number) = &self.kind else { return true };
+        let readings = [answer, &remove_thousands_separator(answer)];
+        readings.iter().any(|reading| parse_quantity(reading, &number.unit).is_some())
+    }
+
     /// Whether `answer` is correct. Numbers refer to the displayed options.
     pub fn accepts(&self, answer: &str) -> bool {
         if let QuizKind::Choice(choice) = &self.kind {

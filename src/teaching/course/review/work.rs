@@ -73,7 +73,7 @@ fn journal_lines(journal: &str) -> impl Iterator<Item = &str> {
     lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 
-/// `book/theme/dashboard-storage.js` has the same rule, because the page keeps the times of its files itself.
+/// `book/theme/workbench/workspace.js` has the same rule, because the page keeps the times of its files itself.
 fn may_write(line: &str) -> bool {
     if line.starts_with("at ") || line.starts_with("sleep ") {
         return false;

@@ -61,6 +61,7 @@ pub use super::screen_model::Focus;
 pub use display_options::DisplayOptions;
 pub use exercises::GradingUpdate;
 #[doc(hidden)]
+pub use host::branch_sources::{BranchSelection, BranchSource};
 pub use host::browser_access::CurrentBranch;
 pub use open_scenario_state::LoadedScenario;
 

@@ -22,7 +22,7 @@ const appearance = (parent) => {
 };
 
 /**
- * Leaves to the browser the keys that copy, paste, reload and move the focus.
+ * Leaves to the browser the keys that copy, paste and move the focus. Ctrl+R searches the history, and F5 reloads.
  * @param {Terminal} terminal
  */
 const releaseKeys = (terminal) => {
@@ -32,7 +32,7 @@ const releaseKeys = (terminal) => {
     const key = event.key.toLowerCase();
     const leaves = key === "tab" && (event.shiftKey || previous === "escape");
     const isControl = event.ctrlKey && !event.altKey;
-    const isBrowsers = /^f\d/.test(key) || (isControl && (key === "v" || key === "r" || (key === "c" && terminal.hasSelection())));
+    const isBrowsers = /^f\d/.test(key) || (isControl && (key === "v" || (key === "r" && event.shiftKey) || (key === "c" && terminal.hasSelection())));
     previous = key;
     return !leaves && !isBrowsers;
   });

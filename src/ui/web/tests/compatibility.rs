@@ -67,7 +67,7 @@ fn saved_link_restores_manifest_and_pod_label() {
 
 #[test]
 fn lesson_progress_and_edits_are_restored_from_browser_storage() {
-    let script = repository_file("book/theme/dashboard-storage.js");
+    let script = repository_file("book/theme/workbench/workspace.js");
     assert!(script.contains(&format!("{KEY_PREFIX:?}")), "the page reads keys with another prefix");
     let lesson = TestPage::with_files(stored_files(), "");
     let screen = lesson.screen();

@@ -75,8 +75,8 @@ fn branch_left_by_rewinding_stays_stored() {
     let mut page = modified_run();
     page.enter_line(":goto 15s");
     page.enter_line(":kubectl create configmap earlier");
-    assert!(page.files[".prova/oturum.ron"].contains("mine"));
-    assert!(page.files[".prova/oturum-2.ron"].contains("earlier"));
+    let stored = &page.files[".prova/oturum.ron"];
+    assert!(stored.contains("configmap mine") && stored.contains("configmap earlier"), "{stored}");
 }
 
 #[test]

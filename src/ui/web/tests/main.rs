@@ -3,5 +3,6 @@
 mod compatibility;
 mod links;
 mod page;
+mod sessions;
 mod work;
 mod workbench;

@@ -185,12 +185,12 @@ fn import_keeps_local_predictions() {
 
 #[test]
 fn session_too_large_for_browser_storage_warns_once_and_is_marked_unsaved() {
-    let large = format!("{MANIFEST}{}", "# padding\n".repeat(14_000));
+    let large = format!("{MANIFEST}{}", "# padding\n".repeat(110_000));
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload_json("large.yaml", &large)], "purpose": "open"}}));
     assert_eq!(page.state["unstored"], false, "nothing was changed yet");
     page.enter_line(":crash(node(\"n1\"))");
-    assert!(expect_string(&page.take_output("unstored")["text"]).contains("larger than 128 KiB"));
+    assert!(expect_string(&page.take_output("unstored")["text"]).contains("larger than 1 MiB"));
     assert!(page.state["unstored"] == true && page.files.is_empty());
     page.send(json!("download"));
     assert_eq!(page.state["unstored"], false);

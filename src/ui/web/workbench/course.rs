@@ -2,14 +2,17 @@
 
 use prova_course::lesson_progress::{AnswerOutcome, ChapterRecord};
 use prova_course::lesson_steps::{LessonStep, load_lesson};
-use prova_course::quiz::localized_quiz;
-use prova_course::{ExerciseState, practice};
+use prova_course::quiz::{QuizKind, localized_quiz};
+use prova_course::{ExerciseState, embedded_assets, practice};
+use prova_dashboard::exercise_panel::next_unfinished_exercise;
 use prova_dashboard::hosting::{chapter_ids, find_chapter};
+use prova_ui_texts::{Key as _, Lang};
 use serde_json::{Value, json};
 
 use super::Workbench;
 use super::request::Texts;
 use crate::moments::unknown_name_message;
+use crate::texts::WebMessage;
 
 fn state_name(state: ExerciseState) -> &'static str {
     match state {
@@ -18,6 +21,11 @@ fn state_name(state: ExerciseState) -> &'static str {
         ExerciseState::Done => "done",
         ExerciseState::Skipped => "skipped",
     }
+}
+
+/// Whether the answer to an exercise is a Rust program, which a browser cannot compile.
+fn needs_compiler(id: &str) -> bool {
+    embedded_assets::text(&embedded_assets::exercise_file_path(id, "main.rs")).is_some()
 }
 
 impl Workbench {
@@ -64,16 +72,48 @@ impl Workbench {
         }
     }
 
+    /// Grades a repaired incident again once a later command has changed its cluster. An exam is checked only
+    /// on request.
+    pub(super) fn recheck_repair(&mut self) {
+        let host = &mut self.host;
+        let was_repaired = host.app.graded_work().is_some_and(|(report, _)| report.passed());
+        // A pass stops the running command, so grading waits for it.
+        let is_due = was_repaired && host.app.is_verdict_outdated() && host.app.is_shell_idle();
+        if let Some(exercise) = &host.grader.exercise
+            && is_due
+            && self.open.exam.is_none()
+        {
+            let journal = exercise.desk_file();
+            host.grader.is_requested = true;
+            host.grader.on_file_changed(&journal, &mut host.app, &host.store, false);
+        }
+    }
+
     pub(super) fn exercise_view(&self) -> Value {
         let Some(mut view) = self.host.app.exercise_view() else { return Value::Null };
-        self.hide_exam_details(&mut view);
-        let verdict = &view["verdict"];
+        let status = view["verdict"]["status"].as_str().unwrap_or_default();
+        let grader = &self.host.grader;
         // Show an invalid incident's verdict even if it was not requested, because it explains why there is
         // no run.
-        let is_due = verdict["status"] == "passed"
-            || verdict["status"] == "invalid" && self.host.app.is_in_incident();
-        if !self.host.grader.is_requested && !is_due {
-            view["verdict"] = Value::Null;
+        let is_due = grader.is_requested
+            || status == "passed"
+            || status == "grading" && grader.has_work
+            || status == "invalid" && self.host.app.is_in_incident();
+        let is_outdated = self.host.app.is_verdict_outdated();
+        if is_due && !is_outdated {
+            self.hide_exam_details(&mut view);
+        } else {
+            (view["verdict"], view["debrief"]) = (Value::Null, Value::Null);
+        }
+        view["changed"] = json!(is_due && is_outdated);
+        if self.open.exam.is_some() {
+            view["next"] = Value::Null;
+        } else if view["next"].as_str().is_some_and(needs_compiler) {
+            let state = |id: &str| match needs_compiler(id) {
+                true => ExerciseState::Skipped,
+                false => self.host.app.progress().state(id),
+            };
+            view["next"] = json!(next_unfinished_exercise(&self.open.id, state));
         }
         view["state"] = json!(state_name(self.host.app.progress().state(&self.open.id)));
         view["solution"] = json!(self.open.solution);
@@ -137,11 +177,25 @@ impl Workbench {
         answer: &str,
     ) -> Result<(), String> {
         let (chapter, lang) = (self.chapter_id(chapter)?, self.host.lang());
-        let questions =
-            localized_quiz(&chapter, lang).and_then(|loaded| loaded.value).unwrap_or_default();
-        let question = questions.iter().find(|question| question.id == id);
-        let question = question.ok_or_else(|| unknown_name_message(id, lang))?;
-        let is_right = question.accepts(answer);
+        let find = |lang| {
+            let questions = localized_quiz(&chapter, lang).and_then(|loaded| loaded.value);
+            questions?.into_iter().find(|question| question.id == id)
+        };
+        let question = find(lang).ok_or_else(|| unknown_name_message(id, lang))?;
+        if !question.can_read(answer) {
+            let text = WebMessage::WantsNumber.text(lang);
+            self.events.push(json!({ "do": "unreadable", "text": text }));
+            return Ok(());
+        }
+        // A word may have been typed in the other language.
+        let is_right = match question.kind {
+            QuizKind::Short(_) => {
+                [Lang::Tr, Lang::En].into_iter().filter_map(find).any(|own| own.accepts(answer))
+            }
+            QuizKind::Choice(_) | QuizKind::Order(_) | QuizKind::Number(_) => {
+                question.accepts(answer)
+            }
+        };
         self.update_chapter(chapter, |record| record.answered(id, AnswerOutcome::of(is_right)));
         self.events.push(json!({
             "do": "quiz", "id": id, "right": is_right, "notes": question.notes(answer, lang),

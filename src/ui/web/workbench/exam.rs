@@ -6,6 +6,7 @@
 use std::sync::OnceLock;
 
 use prova_course::exam::{ExamCode, ExamError, ExamFile, PartCheck};
+use prova_course::learner_progress::fingerprint;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::exam_command::ExamText;
 use serde_json::{Value, json};
@@ -13,6 +14,7 @@ use serde_json::{Value, json};
 use super::Workbench;
 use crate::protocol::PageCommand;
 use crate::texts::WebMessage;
+use crate::workspace::REPLACED_SUFFIX;
 
 #[derive(Clone, Debug)]
 pub(super) struct OpenExam {
@@ -22,6 +24,11 @@ pub(super) struct OpenExam {
     journal_path: String,
     /// The result of the part's journal, which takes several replays and so is found only on request.
     check: OnceLock<PartCheck>,
+}
+
+/// Identifies the present journal of a part.
+fn part_key(file: &ExamFile, part: usize) -> String {
+    fingerprint(&format!("{} {part} {}", file.code(), file.journal(part)))
 }
 
 impl Workbench {
@@ -36,8 +43,9 @@ impl Workbench {
 
     pub(super) fn open_exam(&mut self, code: &str, part: Option<usize>) -> Result<(), ExamError> {
         let code = ExamCode::parse(code)?;
-        let file =
-            self.stored_exam(code)?.unwrap_or_else(|| ExamFile::start(code, self.unix_seconds));
+        let file = self
+            .stored_exam(code)?
+            .unwrap_or_else(|| ExamFile::start(code, self.host.unix_seconds));
         let part = part.or_else(|| (0..code.part_count()).find(|part| !file.is_attempted(*part)));
         self.open_part(file, part.unwrap_or(0))
     }
@@ -67,7 +75,7 @@ impl Workbench {
         if file.journal(part) != known.journal(part) {
             return self.open_part(file, part);
         }
-        let recorded = file.record(part, &journal, self.unix_seconds);
+        let recorded = file.record(part, &journal, self.host.unix_seconds);
         if file.journal(part) != journal {
             return self.open_part(file, part).and(recorded);
         }
@@ -79,8 +87,13 @@ impl Workbench {
     }
 
     pub(super) fn reset_part(&mut self, mut exam: OpenExam) -> Result<(), ExamError> {
-        exam.file.record(exam.part, "", self.unix_seconds)?;
-        self.forget_work();
+        let before = exam.file.clone();
+        exam.file.record(exam.part, "", self.host.unix_seconds)?;
+        if before.is_attempted(exam.part) {
+            let name = before.code().file_name();
+            self.host.store.keep_version(&name, REPLACED_SUFFIX, &before.to_text());
+        }
+        self.set_work_aside();
         self.open_part(exam.file, exam.part)
     }
 
@@ -95,8 +108,25 @@ impl Workbench {
 
     /// The real time until the open exam ends, or `None` if there is no future deadline.
     pub(super) fn exam_millis_left(&self) -> Option<u64> {
-        let seconds = self.open.exam.as_ref()?.file.seconds_left(self.unix_seconds)?;
+        let seconds = self.open.exam.as_ref()?.file.seconds_left(self.host.unix_seconds)?;
         (seconds > 0).then(|| seconds.saturating_mul(1_000))
+    }
+
+    /// A part other than the open one that has commands, but no known result.
+    pub(super) fn next_unchecked_part(&self) -> Option<usize> {
+        let OpenExam { file, part: open, .. } = self.open.exam.as_ref()?;
+        let mut parts = (0..file.code().part_count()).filter(|part| part != open);
+        parts.find(|part| {
+            file.is_attempted(*part) && !self.part_results.contains_key(&part_key(file, *part))
+        })
+    }
+
+    pub(super) fn check_next_part(&mut self) {
+        let (Some(part), Some(exam)) = (self.next_unchecked_part(), &self.open.exam) else {
+            return;
+        };
+        let is_passed = exam.file.grade(part, self.host.lang()).is_ok_and(|report| report.passed());
+        self.part_results.insert(part_key(&exam.file, part), is_passed);
     }
 
     pub(super) fn exam_view(&self) -> Option<Value> {
@@ -104,12 +134,15 @@ impl Workbench {
         let (code, count) = (file.code(), file.code().part_count());
         let parts = (0..count).map(|part| {
             let args = [("part", (part + 1).to_string()), ("count", count.to_string())];
-            json!({ "title": ExamText::PartHeading.fill(self.host.lang(), &args), "touched": file.is_attempted(part) })
+            json!({
+                "title": ExamText::PartHeading.fill(self.host.lang(), &args),
+                "touched": file.is_attempted(part), "passed": self.part_results.get(&part_key(file, part)),
+            })
         });
         Some(json!({
-            "code": code.to_string(), "part": part, "parts": parts.collect::<Value>(),
+            "code": code.to_string(), "file": code.file_name(), "part": part, "parts": parts.collect::<Value>(),
             "deadline": code.minutes().map(|minutes| file.started().saturating_add(minutes * 60).saturating_mul(1_000)),
-            "over": file.seconds_left(self.unix_seconds) == Some(0),
+            "over": file.seconds_left(self.host.unix_seconds) == Some(0),
         }))
     }
 
@@ -117,15 +150,9 @@ impl Workbench {
     /// with the student's changes that fail them.
     pub(super) fn hide_exam_details(&self, exercise: &mut Value) {
         let Some(exam) = &self.open.exam else { return };
-        (exercise["debrief"], exercise["next"]) = (Value::Null, Value::Null);
+        exercise["debrief"] = Value::Null;
         let verdict = &mut exercise["verdict"];
-        let Some((report, journal)) = self.host.app.graded_work() else { return };
-        // Hide the verdict if the journal has changed since grading, because a later command may have undone
-        // the fix.
-        if journal != exam.file.journal(exam.part) {
-            *verdict = Value::Null;
-            return;
-        }
+        let Some((report, _)) = self.host.app.graded_work() else { return };
         let (lang, is_due) = (self.host.lang(), self.host.grader.is_requested && !report.passed());
         let check = || exam.file.check(exam.part, lang).unwrap_or_default();
         let unmet = is_due.then(|| &exam.check.get_or_init(check).unmet).into_iter().flatten();

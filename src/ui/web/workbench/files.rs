@@ -1,81 +1,85 @@
 //! The files shown in the editor: either an exercise's files, or a chapter's manifests and the student's own
 //! files.
 //!
-//! A chapter's edits are stored in `.prova/workbench-files-CHAPTER.json`.
-
-use std::collections::BTreeMap;
+//! All scenes of a chapter, in both languages, share the files that the student wrote or changed.
 
 use prova_course::exercise_revision::workspace_path;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::request::Texts;
-use super::saved_work::storage_name;
 use super::{Source, Workbench};
 use crate::effects::SHELL_FILE_PREFIX;
 use crate::moments::unknown_name_message;
 use crate::store::file_name;
+use crate::workspace::{files_folder, kept_version_of};
 
-/// A file that the student wrote or changed. All scenes of a chapter share it.
-#[derive(Debug, Deserialize, Serialize)]
-struct EditedFile {
-    name: String,
-    /// The original manifest that this file replaces. A chapter may show several versions under one name.
-    original: Option<String>,
-    text: String,
+/// A file of the editor. `book/theme/workbench-protocol.d.ts` describes its fields.
+#[derive(Serialize)]
+struct FileView<'f> {
+    name: &'f str,
+    label: &'f str,
+    path: String,
+    text: &'f str,
+    readonly: bool,
+    given: bool,
+    original: Option<&'f String>,
 }
 
 impl Workbench {
-    /// Returns the storage key of the edits, the edits, and the original manifests. Returns `None` in an
-    /// exercise.
-    fn edits(&self) -> Option<(String, Vec<EditedFile>, Texts)> {
-        let (group, given) = match &self.open.source {
-            Source::Scene(shown) => (shown.id.split('/').next()?, shown.files.clone()),
-            Source::Link(_) => ("links", BTreeMap::new()),
-            Source::Nothing | Source::Exercise => return None,
-        };
-        let name = storage_name("files", group);
-        let edits = self.host.store.text(&name).and_then(|text| serde_json::from_str(text).ok());
-        Some((name, edits.unwrap_or_default(), given))
+    /// The folder of the workspace that holds the editor's files.
+    pub(super) fn folder(&self) -> Option<String> {
+        match &self.open.source {
+            Source::Scene(shown) => shown.id.split('/').next().map(files_folder),
+            Source::Link(_) => Some(files_folder("links")),
+            Source::Exercise => Some(workspace_path(self.host.grader.exercise.as_ref()?, "")),
+            Source::Nothing => None,
+        }
+    }
+
+    /// Like [`Self::folder`], but `None` in an exercise, whose shell reads and writes its folder directly.
+    fn scene_folder(&self) -> Option<String> {
+        self.folder().filter(|_| !matches!(self.open.source, Source::Exercise))
+    }
+
+    /// The chapter's own text of a manifest.
+    fn given_text(&self, name: &str) -> Option<&String> {
+        let Source::Scene(shown) = &self.open.source else { return None };
+        shown.files.get(name)
     }
 
     /// Loads the manifests, including the student's changes, into the shell's file system.
     pub(super) fn load_files(&mut self) {
-        let (Some((_, mut edits, mut files)), Some(shell)) =
-            (self.edits(), self.host.app.shell_mut())
-        else {
-            return;
+        let Some(folder) = self.scene_folder() else { return };
+        let mut files = match &self.open.source {
+            Source::Scene(shown) => shown.files.clone(),
+            Source::Link(_) | Source::Exercise | Source::Nothing => Texts::new(),
         };
-        edits.retain(|edit| edit.original.as_ref() == files.get(&edit.name));
-        files.extend(edits.into_iter().map(|edit| (edit.name, edit.text)));
+        for (path, text) in self.host.store.files_in(&folder) {
+            if kept_version_of(path).is_none() {
+                files.insert(path[folder.len()..].to_owned(), text.clone());
+            }
+        }
+        let Some(shell) = self.host.app.shell_mut() else { return };
         files.iter().for_each(|(name, text)| shell.add_file(name, text));
         self.open.files = shell.keep_files();
-    }
-
-    /// Takes over the files that another tab has saved, so that the next edit here builds on them.
-    pub(super) fn follow_stored_files(&mut self, changed: &str) {
-        if self.edits().is_some_and(|(name, ..)| name == changed) {
-            self.load_files();
-        }
     }
 
     pub(super) fn store_files(&mut self) {
         let files = self.host.app.shell_mut().map(|shell| shell.keep_files());
         let Some(files) = files.filter(|files| *files != self.open.files) else { return };
         let before = std::mem::replace(&mut self.open.files, files.clone());
-        let Some((stored_name, mut edits, given)) = self.edits() else { return };
-        let is_same = |name: &String| before.get(name) == files.get(name);
-        edits.retain(|edit| is_same(&edit.name) || edit.original.as_ref() != given.get(&edit.name));
-        for (name, text) in
-            files.iter().filter(|(name, text)| !is_same(name) && given.get(*name) != Some(text))
-        {
-            edits.push(EditedFile {
-                name: name.clone(),
-                original: given.get(name).cloned(),
-                text: text.clone(),
-            });
+        let Some(folder) = self.scene_folder() else { return };
+        for name in before.keys().chain(files.keys()) {
+            let (path, text) = (format!("{folder}{name}"), files.get(name));
+            match text {
+                _ if before.get(name) == text => {}
+                Some(text) if self.given_text(name) != Some(text) => {
+                    self.host.store.store_file_only(&path, text)
+                }
+                Some(_) | None => self.host.store.remove(&path),
+            }
         }
-        self.store_bounded(&stored_name, &json!(edits).to_string());
     }
 
     pub(super) fn save_files(&mut self, files: &Texts) -> Result<(), String> {
@@ -115,24 +119,26 @@ impl Workbench {
     }
 
     pub(super) fn files_view(&self) -> Value {
-        let view = |name: &str, label: &str, text: &str, readonly: bool| json!({ "name": name, "label": label, "text": text, "readonly": readonly });
-        let Some(exercise) = &self.host.grader.exercise else {
-            return self
-                .open
-                .files
-                .iter()
-                .map(|(name, text)| view(name, name, text, false))
-                .collect();
+        let (store, folder) = (&self.host.store, self.folder().unwrap_or_default());
+        let view = |name: &str, label: &str, text: &str, readonly: bool| {
+            let path = format!("{folder}{label}");
+            let given = store.user_text(&path).is_none();
+            let original = self.given_text(name).filter(|original| *original != text);
+            json!(FileView { name, label, path, text, readonly, given, original })
         };
-        let (documents, folder) = (self.host.exercise_documents(), workspace_path(exercise, ""));
+        let Some(exercise) = &self.host.grader.exercise else {
+            let files = self.open.files.iter();
+            return files.map(|(name, text)| view(name, name, text, false)).collect();
+        };
+        let documents = self.host.exercise_documents();
         // Offer no editable starter files for incidents and question exercises. Their journal is written by
         // the shell, and their answers by the form.
         let has_editor = exercise.incident.is_none() && !exercise.kind.answers();
         let given = documents.iter().filter(|document| has_editor || document.readonly);
         let given =
             given.map(|file| view(&file.name, file_name(&file.name), &file.text, file.readonly));
-        let added = self.host.store.names().filter_map(|name| {
-            let (label, text) = (name.strip_prefix(&folder)?, self.host.store.user_text(name)?);
+        let added = store.names().filter_map(|name| {
+            let (label, text) = (name.strip_prefix(&folder)?, store.user_text(name)?);
             let is_added =
                 documents.iter().all(|document| document.name != *name) && self.is_editable(name);
             is_added.then(|| view(name, label, text, false))

@@ -9,7 +9,7 @@
 //! | `explanation` | the causal explanation of the selected object |
 //! | `fork` | the fork of a remedy, beside the run |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
-//! | `files` `saved_work` | the editor's files; saving the student's work in browser storage |
+//! | `files` `saved_work` | the editor's files; storing the student's run, and following another tab's |
 //! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
 
 mod course;
@@ -39,6 +39,7 @@ use serde_json::Value;
 use crate::host::BrowserHost;
 use crate::protocol::StartRequest;
 use request::{Layout, Request, Scene, Texts};
+pub(crate) use saved_work::run_has_steps;
 
 /// A step in scenario syntax, and the nanosecond at which it takes effect.
 type Step = (u64, String);
@@ -51,8 +52,8 @@ pub(crate) struct Workbench {
     is_narrow: bool,
     shows_picture: bool,
     shows_objects: bool,
-    /// The page's wall clock, in seconds since 1970.
-    unix_seconds: u64,
+    /// Whether each graded journal of an exam's part passed, by its fingerprint.
+    part_results: BTreeMap<String, bool>,
     events: Vec<Value>,
     /// The last value sent to the page for each part of the response.
     sent: BTreeMap<&'static str, Value>,
@@ -106,7 +107,11 @@ struct Activity {
     /// Whether the student has made a change that must be stored. The next field holds what was last stored.
     is_touched: bool,
     saved: Option<saved_work::SavedWork>,
-    is_too_large: bool,
+    /// Whether the stored work has changed elsewhere, and has yet to be opened here.
+    is_stale: bool,
+    /// Whether the student has done nothing here since the work was restored. Only the tab in which they work
+    /// stores its clock.
+    is_following: bool,
     /// The shell's files after the last response.
     files: Texts,
     /// The run number, step and time for which the figure was last rendered, and whether it was playing.
@@ -135,7 +140,7 @@ struct Activity {
 pub(crate) fn call(
     workbench: &mut Option<Workbench>,
     request: &Value,
-    unix_millis: Option<u64>,
+    unix_seconds: Option<u64>,
 ) -> Result<Value, String> {
     if request["do"] == "start" {
         let start = StartRequest::deserialize(request).map_err(|error| error.to_string())?;
@@ -143,7 +148,7 @@ pub(crate) fn call(
     }
     let request = Request::deserialize(request).map_err(|error| error.to_string())?;
     let workbench = workbench.as_mut().ok_or("the workbench was not started")?;
-    workbench.unix_seconds = unix_millis.map_or(workbench.unix_seconds, |millis| millis / 1_000);
+    workbench.host.unix_seconds = unix_seconds.unwrap_or(workbench.host.unix_seconds);
     if !matches!(request, Request::Tick { .. } | Request::Input { .. } | Request::Lint { .. }) {
         workbench.open.drawn = None;
     }
@@ -162,7 +167,7 @@ impl Workbench {
             is_narrow: false,
             shows_picture: true,
             shows_objects: false,
-            unix_seconds: 0,
+            part_results: BTreeMap::new(),
             events: Vec::new(),
             sent: BTreeMap::new(),
         }
@@ -170,14 +175,13 @@ impl Workbench {
 
     fn handle(&mut self, request: Request) -> Result<(), String> {
         let lang = self.host.lang();
+        // A hidden tab gets no ticks, so it replays nothing until the student returns to it.
+        if !matches!(request, Request::Stored { .. } | Request::Layout(_) | Request::Lint { .. }) {
+            self.open_newer_work()?;
+        }
         match request {
             Request::Layout(layout) => self.set_layout(layout),
-            Request::Tick { millis } => {
-                if self.wake_millis().is_none() {
-                    self.host.advance_answer_check();
-                }
-                self.tick(millis);
-            }
+            Request::Tick { millis } => self.tick_or_check_answers(millis),
             Request::Scene(requested) => self.show_scene(*requested)?,
             Request::Exercise { id } => self.open_exercise(&id)?,
             Request::Practice { topic, level, seed } => {
@@ -212,6 +216,7 @@ impl Workbench {
             Request::Lint { name, text } => self.lint(&name, &text),
             Request::Save { files } => self.save_files(&files)?,
             Request::Check { answers } => self.check(answers.unwrap_or_default()),
+            Request::ShowVerdict => self.host.grader.is_requested = true,
             Request::Hint | Request::Solution if self.open.exam.is_some() => {
                 return Err(ExamText::NoHints.text(lang).to_owned());
             }
@@ -231,11 +236,28 @@ impl Workbench {
             }
             Request::Stored { name, text, conflict } => {
                 self.host.on_storage_changed(&name, text, conflict);
-                self.follow_stored_files(&name);
+                self.follow_file(&name);
             }
-            Request::Import { files } => self.host.import_uploads(files),
+            Request::Import { files } => {
+                self.host.import_uploads(files);
+                self.host.store.changed_names().iter().for_each(|name| self.follow_file(name));
+            }
+            Request::Export => self.host.check_export(),
+            Request::Contents => self.host.list_contents(),
+            Request::RestoreExam { name, part } => {
+                self.host.restore_exam(&name, part).map_err(|error| error.text(lang))?
+            }
         }
         Ok(())
+    }
+
+    /// Stored answers are graded only while nothing else waits.
+    fn tick_or_check_answers(&mut self, millis: u64) {
+        if self.wake_millis().is_none() {
+            self.host.advance_answer_check();
+            self.check_next_part();
+        }
+        self.tick(millis);
     }
 
     fn set_layout(&mut self, layout: Layout) {

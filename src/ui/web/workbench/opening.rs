@@ -41,7 +41,11 @@ impl Workbench {
 
     /// Opens a scene. If `previous`, the time of the scene before, lies between this scene's bookmark and its
     /// frame, playback continues from there.
-    fn open_scene(&mut self, requested: Scene, previous: Option<SimTime>) -> Result<(), String> {
+    pub(super) fn open_scene(
+        &mut self,
+        requested: Scene,
+        previous: Option<SimTime>,
+    ) -> Result<(), String> {
         // Scenarios in subfolders are not opened, because they are the large scenarios and the solutions.
         if requested.scenario.contains('/') {
             return Err(unknown_name_message(&requested.scenario, self.host.lang()));
@@ -175,7 +179,11 @@ impl Workbench {
             Ok(LinkTarget::Exercise(id)) => return self.open_exercise(&id),
             Ok(LinkTarget::RunLink(_)) | Err(_) => {}
             Ok(
-                LinkTarget::Resume | LinkTarget::Home | LinkTarget::Lesson(_) | LinkTarget::Quiz(_),
+                LinkTarget::Resume
+                | LinkTarget::Home
+                | LinkTarget::Lesson(_)
+                | LinkTarget::Quiz(_)
+                | LinkTarget::Session(..),
             ) => {
                 return Err(WebMessage::Damaged.fill(self.host.lang(), &[("part", "scenario")]));
             }
@@ -230,7 +238,7 @@ impl Workbench {
         is_raft_exercise(&exercise.chapter, timeline.run().plan())
     }
 
-    fn greet(&mut self) {
+    pub(super) fn greet(&mut self) {
         let (lang, app) = (self.host.lang(), &mut self.host.app);
         let text = if self.open.exam.is_some() {
             WebMessage::ExamWelcome.text(lang)
@@ -250,18 +258,16 @@ impl Workbench {
         app.print_at_prompt(Role::Faint, text);
     }
 
+    /// Starts the scene or the task over, and keeps what it replaces. A chapter's files stay, because its other
+    /// scenes share them.
     pub(super) fn reset(&mut self) -> Result<(), String> {
         if let Some(exam) = self.open.exam.clone() {
             return self.reset_part(exam).map_err(|error| error.text(self.host.lang()));
         }
-        self.forget_work();
+        self.set_work_aside();
         match self.open.source.clone() {
             Source::Nothing => Ok(()),
-            Source::Scene(requested) => {
-                self.save_files(&requested.files)?;
-                self.store_files();
-                self.open_scene(*requested, None)
-            }
+            Source::Scene(requested) => self.open_scene(*requested, None),
             Source::Link(fragment) => self.open_link(&fragment, true),
             Source::Exercise => {
                 let host = &mut self.host;

@@ -84,6 +84,7 @@ impl Workbench {
     pub(super) fn wake_millis(&self) -> Option<u64> {
         let app = &self.host.app;
         if app.is_chasing()
+            || self.open.is_stale
             || self.is_fork_behind()
             || app.is_prompt_busy()
             || self.host.grader.is_awaited_or_reviewing()
@@ -179,7 +180,7 @@ impl Workbench {
         if self.host.app.is_in_incident() {
             return self.host.app.set_playing(is_on);
         }
-        self.open.hold_millis = 0;
+        (self.open.hold_millis, self.open.is_following) = (0, false);
         self.open.is_playing = is_on && self.host.app.timeline().is_some();
         if is_on && self.open.fault_notice.is_some() {
             self.play_aftermath();
@@ -194,6 +195,7 @@ impl Workbench {
 
     pub(super) fn scrub(&mut self, millis: u64) {
         (self.open.is_playing, self.host.expected_digest) = (false, None);
+        self.open.is_following = false;
         self.host.app.stop_shell_command();
         self.host.app.seek(time_of(millis.min(self.open.spec.until)), None);
     }

@@ -37,6 +37,7 @@ pub(super) enum Request {
     Lint { name: String, text: String },
     Save { files: Texts },
     Check { answers: Option<Texts> },
+    ShowVerdict,
     Hint,
     Solution,
     Predict { chapter: String, name: String, option: usize },
@@ -45,6 +46,9 @@ pub(super) enum Request {
     Share,
     Stored { name: String, text: Option<String>, conflict: bool },
     Import { files: Vec<Upload> },
+    Export,
+    Contents,
+    RestoreExam { name: String, part: Option<usize> },
 }
 
 #[derive(Clone, Copy, Debug, Deserialize)]

@@ -20,6 +20,10 @@ impl Workbench {
         }
         let mut parts = vec![
             ("player", self.player_view()),
+            (
+                "place",
+                json!(self.folder().map(|folder| json!({ "id": self.open.id, "folder": folder }))),
+            ),
             ("files", self.files_view()),
             ("exercise", exercise),
             ("exam", json!(self.exam_view())),
@@ -40,8 +44,9 @@ impl Workbench {
             parts.push(("selection", json!(self.selection_view())));
         }
         self.events.extend(self.host.outputs.drain(..).map(|output| json!(output)));
-        let has_idle_work =
-            self.host.app.is_replaying() || self.host.next_unchecked_answer().is_some();
+        let has_idle_work = self.host.app.is_replaying()
+            || self.host.next_unchecked_answer().is_some()
+            || self.next_unchecked_part().is_some();
         let mut response = json!({
             "writes": self.host.store.take_writes(),
             "events": std::mem::take(&mut self.events),
@@ -86,6 +91,7 @@ impl Workbench {
         if let Err(error) = self.record_exam() {
             self.host.warn(error.text(self.host.lang()));
         }
+        self.recheck_repair();
         if self.host.compare_digests()
             && let Some((Role::Good, text)) = self.host.app.take_notice()
         {

@@ -5,27 +5,23 @@
 //! For an exercise, only the shell's state is stored here. The cluster is rebuilt from the exercise's files
 //! or journal.
 
-use prova_kernel::{SimTime, StableSort as _};
-use prova_ui_texts::Key as _;
+use prova_kernel::SimTime;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::terminal::{role_of, style_of};
 use super::undo::DiscardedSteps;
 use super::{Source, Step, Workbench};
-use crate::effects::SESSION_BYTES_MAX;
-use crate::texts::WebMessage;
+use crate::workspace::{REPLACED_SUFFIX, file_name_for_id};
 
 const TRANSCRIPT_BYTES_MAX: usize = 16 << 10;
-/// The limit on the total size of stored work. Above it, the least recently used work is dropped.
-const TOTAL_BYTES_MAX: usize = 1 << 20;
+const RUN_PREFIX: &str = ".prova/workbench-run-";
 /// The end time of a restored run is capped at this value, because the workbench never stores a longer run.
 const END_MAX: SimTime = SimTime::from_secs(31 * 24 * 3_600);
 
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(default)]
 pub(super) struct SavedWork {
-    unix_seconds: u64,
     transcript: Vec<(u8, String)>,
     steps: Vec<Step>,
     undo_counts: Vec<usize>,
@@ -49,8 +45,21 @@ pub(super) struct SavedWork {
     uses_current_manifest: bool,
 }
 
-pub(super) fn storage_name(kind: &str, id: &str) -> String {
-    format!(".prova/workbench-{kind}-{}.json", id.replace(|ch: char| !ch.is_alphanumeric(), "-"))
+impl SavedWork {
+    /// Whether both have the same steps and output, wherever their clocks stand.
+    fn has_same_content(&self, other: &SavedWork) -> bool {
+        self.steps == other.steps && self.transcript == other.transcript
+    }
+}
+
+fn storage_name(id: &str) -> String {
+    format!("{RUN_PREFIX}{}.json", file_name_for_id(id))
+}
+
+/// Whether a file of the workspace is a run in which the student has changed the cluster.
+pub(crate) fn run_has_steps(name: &str, text: &str) -> bool {
+    name.starts_with(RUN_PREFIX)
+        && serde_json::from_str::<SavedWork>(text).is_ok_and(|work| !work.steps.is_empty())
 }
 
 impl Workbench {
@@ -59,13 +68,13 @@ impl Workbench {
     }
 
     pub(super) fn has_steps_for_earlier_manifest(&self, id: &str) -> bool {
-        let work = self.read_work(&storage_name("run", id));
+        let work = self.read_work(&storage_name(id));
         work.is_some_and(|work| !work.uses_current_manifest && !work.steps.is_empty())
     }
 
     /// Restores the student's saved work. Returns whether there was any.
     pub(super) fn restore_work(&mut self) -> bool {
-        let Some(work) = self.read_work(&storage_name("run", &self.open.id)) else { return false };
+        let Some(work) = self.read_work(&storage_name(&self.open.id)) else { return false };
         if !matches!(self.open.source, Source::Exercise) {
             let end = SimTime::from_nanos(work.end_nanos).min(END_MAX);
             if work.is_unscripted {
@@ -91,16 +100,56 @@ impl Workbench {
         for (style, line) in &work.transcript {
             self.host.app.restore_prompt_line(role_of(*style), line);
         }
-        (self.open.is_touched, self.open.saved) = (true, Some(work));
+        (self.open.is_touched, self.open.is_following) = (true, true);
+        self.open.saved = Some(work);
         true
     }
 
-    pub(super) fn forget_work(&mut self) {
-        self.host.store.remove(&storage_name("run", &self.open.id));
+    /// Keeps the stored run under another name, so that the scene or the task starts over.
+    pub(super) fn set_work_aside(&mut self) {
+        self.host.store.rename_with_suffix(&storage_name(&self.open.id), REPLACED_SUFFIX);
+    }
+
+    /// Follows a file that another tab, an import or a restored version has changed.
+    pub(super) fn follow_file(&mut self, name: &str) {
+        if self.folder().is_some_and(|folder| name.starts_with(&folder)) {
+            self.load_files();
+            (self.open.answers, self.open.answer_errors) = Default::default();
+        } else if name == storage_name(&self.open.id) {
+            let is_same = match (&self.read_work(name), &self.open.saved) {
+                (Some(stored), Some(known)) => stored.has_same_content(known),
+                (stored, known) => stored == known,
+            };
+            self.open.is_stale |= !is_same;
+            self.open.is_following = true;
+        }
+    }
+
+    /// Opens the stored work if it is newer than the work that is open.
+    pub(super) fn open_newer_work(&mut self) -> Result<(), String> {
+        if !std::mem::take(&mut self.open.is_stale) {
+            return Ok(());
+        }
+        let line = self.host.app.unentered_line();
+        match self.open.source.clone() {
+            Source::Scene(requested) => self.open_scene(*requested, None)?,
+            Source::Link(fragment) => self.open_link(&fragment, true)?,
+            Source::Exercise | Source::Nothing => {
+                if !self.restore_work() {
+                    (self.open.is_touched, self.open.saved) = (false, None);
+                    self.greet();
+                }
+                return Ok(());
+            }
+        }
+        self.open.is_playing = false;
+        self.host.app.ensure_prompt();
+        self.host.app.paste(&line);
+        Ok(())
     }
 
     pub(super) fn store_work(&mut self) {
-        if !self.open.is_touched || self.open.run_number.is_none() {
+        if !self.open.is_touched || self.open.run_number.is_none() || self.open.is_stale {
             return;
         }
         let mut size = 0;
@@ -128,42 +177,12 @@ impl Workbench {
                 work.until_millis = self.open.spec.until;
             }
         }
-        if self.open.saved.as_ref() != Some(&work) {
-            work.unix_seconds = self.unix_seconds;
-            if self.open.saved.is_none() {
-                self.drop_oldest_work();
-            }
-            let mut text = json!(work).to_string();
-            // Discarded steps must not keep the current ones from being stored.
-            if text.len() > SESSION_BYTES_MAX {
-                text = json!(SavedWork { discarded: Vec::new(), ..work.clone() }).to_string();
-            }
-            self.store_bounded(&storage_name("run", &self.open.id), &text);
+        let is_stored = self.open.saved.as_ref().is_some_and(|saved| {
+            *saved == work || self.open.is_following && saved.has_same_content(&work)
+        });
+        if !is_stored {
+            self.host.store.store_file_only(&storage_name(&self.open.id), &json!(work).to_string());
             self.open.saved = Some(work);
-        }
-    }
-
-    /// Stores a text, or warns once that it is too large.
-    pub(super) fn store_bounded(&mut self, name: &str, text: &str) {
-        if text.len() <= SESSION_BYTES_MAX {
-            self.host.store.store_file_only(name, text);
-        } else if !std::mem::replace(&mut self.open.is_too_large, true) {
-            let size = [("size", (SESSION_BYTES_MAX >> 10).to_string())];
-            self.host.warn(WebMessage::WorkNotStored.fill(self.host.lang(), &size));
-        }
-    }
-
-    fn drop_oldest_work(&mut self) {
-        let names =
-            self.host.store.names().filter(|name| name.starts_with(".prova/workbench-run-"));
-        let mut names: Vec<String> = names.cloned().collect();
-        names.stable_sort_by_key(|name| self.read_work(name).map(|work| work.unix_seconds));
-        let mut total = 0;
-        for name in names.iter().rev() {
-            total += self.host.store.text(name).map_or(0, str::len);
-            if total > TOTAL_BYTES_MAX {
-                self.host.store.remove(name);
-            }
         }
     }
 }

@@ -24,6 +24,7 @@ impl Workbench {
     /// Records an undo point before a command or a fault, so that `undo` reverts all of its steps together.
     pub(super) fn begin_change(&mut self) {
         (self.open.is_touched, self.host.expected_digest) = (true, None);
+        self.open.is_following = false;
         self.host.app.extend_run();
         let now = self.now().as_nanos();
         let count = self.steps().iter().filter(|(at, _)| *at <= now).count();

@@ -162,6 +162,11 @@ fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, Exer
             let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
             Ok(format!("[{}]", words.join(", ")))
         }
+        ExpectedAnswer::Text(expected)
+            if expected.is.parse::<u64>().is_ok() && !input.contains(char::is_numeric) =>
+        {
+            Err(ExercisePanelText::WantsNumber)
+        }
         ExpectedAnswer::Text(_) => Ok(quoted(input)),
         ExpectedAnswer::First(_)
         | ExpectedAnswer::Measure(_)

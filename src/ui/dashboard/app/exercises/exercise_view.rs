@@ -118,6 +118,11 @@ impl App {
         Some((&attempt.verdict, &session.text))
     }
 
+    /// Whether a command has changed the open incident's cluster since its journal was graded.
+    pub fn is_verdict_outdated(&self) -> bool {
+        self.exercises.is_verdict_outdated()
+    }
+
     pub fn reveal_hint(&mut self) {
         self.exercises.show_next_hint(&mut self.ui);
     }
@@ -165,17 +170,23 @@ fn question_view(
         Submission::Answers(answers) => answers.get(&question.name),
         Submission::Scenario(_) => None,
     });
-    let number = |word| Some((options.iter().position(|option| option == word)? + 1).to_string());
+    // The answer may have been given in the other language.
+    let keys: Vec<&str> = options.iter().map(|option| exercise.option_key(option)).collect();
+    let index = |word: &String| keys.iter().position(|key| *key == exercise.option_key(word));
+    let number = |word| Some((index(word)? + 1).to_string());
     let answer = match stored {
         None | Some(LearnerAnswer::Hole) => String::new(),
         Some(LearnerAnswer::List(words)) => {
             words.iter().filter_map(number).collect::<Vec<_>>().join(",")
         }
-        Some(answer @ (LearnerAnswer::Number(_) | LearnerAnswer::Text(_))) => answer.shown(),
+        Some(answer @ LearnerAnswer::Text(word)) => {
+            index(word).map_or_else(|| answer.shown(), |index| options[index].clone())
+        }
+        Some(answer @ LearnerAnswer::Number(_)) => answer.shown(),
     };
     json!({
         "name": question.name, "ask": question.ask, "unit": question.unit, "input": input,
-        "options": options, "answer": answer, "error": null,
+        "options": options, "keys": keys, "answer": answer, "error": null,
     })
 }
 

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use crate::course::practice::{Purpose, Request};
+use crate::course::review::{adds_exec, adds_only_reads};
 use crate::course::{GradeReport, Submission, incident_journal};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -95,6 +96,15 @@ impl IncidentJournal {
 impl Exercises {
     pub(crate) fn is_in_incident(&self) -> bool {
         self.exercise_session.as_ref().is_some_and(|session| session.exercise.incident.is_some())
+    }
+
+    pub(super) fn is_verdict_outdated(&self) -> bool {
+        let Some(session) = &self.exercise_session else { return false };
+        let (graded, present) = (&session.text, &session.journal.text);
+        self.is_in_incident()
+            && matches!(session.status, GradingStatus::Judged(_))
+            && graded != present
+            && (!adds_only_reads(graded, present) || adds_exec(graded, present))
     }
 
     /// Whether the incident is part of an exam, which has no hints, views or detailed verdicts.

@@ -28,6 +28,21 @@ impl App {
         self.kubectl.shell.as_ref()
     }
 
+    /// Unlike [`App::shell_mut`], this does not open the prompt.
+    pub fn started_shell_mut(&mut self) -> Option<&mut Workstation> {
+        self.kubectl.shell.as_mut()
+    }
+
+    /// Whether no command runs or waits for its turn.
+    pub fn is_shell_idle(&self) -> bool {
+        self.kubectl.status() == Status::Ready && self.kubectl.queued.is_empty()
+    }
+
+    /// The text that was typed at the prompt and not yet entered.
+    pub fn unentered_line(&self) -> String {
+        self.kubectl.input_line()
+    }
+
     pub fn shell_status(&self) -> Status {
         self.kubectl.status()
     }

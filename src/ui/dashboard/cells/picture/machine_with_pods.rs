@@ -97,7 +97,7 @@ pub(super) fn draw_machine(
 type PodGroup<'p> = (&'p PodView, usize);
 
 /// Draws pods in a grid, reducing spacing and then grouping them as their number grows.
-fn draw_pods(
+pub(super) fn draw_pods(
     canvas: &mut PictureCanvas<'_>,
     rect: CellRect,
     pods: &[PodView],

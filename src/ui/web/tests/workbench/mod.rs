@@ -19,6 +19,7 @@ mod stored_0_6_0;
 mod stored_0_7_0;
 mod stored_0_8_0;
 mod stored_0_9_0;
+mod workspace;
 
 use prova_web::Engine;
 use serde_json::{Value, json};

@@ -74,7 +74,8 @@ fn edited_files_follow_the_student_through_the_chapter() {
     assert_has(&bench.run("cat note.txt; kubectl apply -f mine.yaml"), "kept\npod/edited created");
     assert_eq!(bench.reload(first_pod("2/a")).state["files"][0]["text"], MANIFEST);
     bench.send(json!({"do": "reset"}));
-    assert_eq!(bench.state["files"][0]["text"], MANIFEST);
+    assert_has(&bench.state["files"][0]["text"], "edited");
+    assert_eq!(bench.state["files"][0]["original"], MANIFEST);
     assert_eq!(bench.state["files"][1]["text"], "kept\n");
 }
 

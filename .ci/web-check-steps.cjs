@@ -1,0 +1,166 @@
+// What the checks of the workspace share: a profile with its tabs, and a learner's steps in them.
+"use strict";
+const assert = require("node:assert/strict");
+const { execFileSync } = require("node:child_process");
+const fs = require("node:fs");
+const os = require("node:os");
+const path = require("node:path");
+
+/** @typedef {import("playwright-core").Page} Tab */
+
+/** @param {string} id @param {string} file */
+const courseFile = (id, file) => fs.readFileSync(path.join(__dirname, "../scenarios/exercises", id, file), "utf8");
+
+/** One browser profile, and a folder for its downloads. It keeps the engine when it is emptied, which saves seconds. */
+class Profile {
+  /** @param {Tab} first @param {string} site The Turkish edition's address. @param {string | undefined} program */
+  constructor(first, site, program) {
+    this.context = first.context();
+    this.site = site;
+    this.program = program;
+    this.folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-web-"));
+    this.downloads = 0;
+  }
+
+  /** Opens a page in a new tab. @param {string} address Relative to the Turkish edition. @param {{ width: number, height: number }} [screen] */
+  async open(address, screen) {
+    const page = await this.context.newPage();
+    page.on("dialog", (dialog) => dialog.accept());
+    if (screen) await page.setViewportSize(screen);
+    await page.goto(this.site + address);
+    return page;
+  }
+
+  /** Closes all tabs, and replaces the storage. @param {Record<string, string>} entries */
+  async empty(entries = {}) {
+    for (const page of this.context.pages()) await page.close();
+    const page = await this.open("favicon.svg");
+    await page.evaluate((own) => {
+      localStorage.clear();
+      Object.assign(localStorage, own);
+    }, entries);
+    await page.close();
+  }
+
+  /** Returns the path of the file that a click downloads. @param {Tab} page @param {string} selector */
+  async download(page, selector) {
+    const [file] = await Promise.all([page.waitForEvent("download"), page.locator(selector).first().click()]);
+    const target = path.join(this.folder, String(++this.downloads), file.suggestedFilename());
+    await file.saveAs(target);
+    return target;
+  }
+
+  /** Exports in the dashboard, where every release can. Returns the tab and the archive's path. */
+  async exportInDashboard() {
+    const page = await this.open("en/dashboard.html#home");
+    await isLive(page);
+    await page.click("#files");
+    return { page, archive: await this.download(page, "#export") };
+  }
+
+  /** @param {string} file */
+  async importInDashboard(file) {
+    const page = await this.open("en/dashboard.html#home");
+    await isLive(page);
+    await page.click("#files");
+    await choose(page, "#import", file);
+    await shows(page, "#messages", "Files imported");
+    await page.waitForTimeout(200);
+    await page.close();
+  }
+
+  /** @param {string[]} words */
+  run(...words) {
+    assert.ok(this.program, "this check needs the native program");
+    return execFileSync(this.program, words, { cwd: this.folder, encoding: "utf8", stdio: "pipe", env: { ...process.env, XDG_DATA_HOME: this.folder } });
+  }
+
+  /** The only student's row of `prova grade`. @param {string} input @param {string[]} options */
+  grade(input, ...options) {
+    return JSON.parse(this.run("grade", input, "--json", "--lang", "en", ...options)).students[0];
+  }
+
+  async close() {
+    await this.context.close();
+    fs.rmSync(this.folder, { recursive: true });
+  }
+}
+
+/** @param {Tab} page @param {string} selector @param {string | RegExp} hasText */
+const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: "attached" });
+/** @param {Tab} page */
+const isLive = (page) => page.locator("html[data-live] #screen[aria-busy=false]").waitFor();
+
+/** Gives a file to the chooser that a click opens. @param {Tab} page @param {string} selector @param {string} file */
+async function choose(page, selector, file) {
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.click(selector)]);
+  await chooser.setFiles(file);
+}
+
+let commands = 0;
+
+/** Runs a line in the workbench's shell, and returns what it printed. @param {Tab} page @param {string} line */
+async function shell(page, line) {
+  const number = ++commands;
+  await page.click("#tab-shell");
+  await page.locator("#terminal textarea").waitFor({ state: "attached" });
+  await page.locator("#terminal textarea").evaluate((field, text) => {
+    field.dispatchEvent(Object.assign(new Event("paste"), { clipboardData: { getData: () => text } }));
+  }, `${line}\necho end-$((${number}))\n`);
+  await shows(page, "#terminal [role=log]", `end-${number}`);
+  const lines = await page.locator("#terminal [role=log] > *").allTextContents();
+  return lines.slice(lines.findLastIndex((own) => own.endsWith(`$ ${line}`)) + 1).join("\n");
+}
+
+/** Replaces the editor's text. @param {Tab} page @param {string} text */
+async function write(page, text) {
+  await page.locator(".cm-content:visible").press("ControlOrMeta+a");
+  await page.keyboard.insertText(text);
+}
+
+/** Types a comment at the top of the editor. @param {Tab} page @param {string} comment */
+async function annotate(page, comment) {
+  await page.locator(".cm-content:visible").press("ControlOrMeta+Home");
+  await page.keyboard.insertText(`# ${comment}\n`);
+  await shows(page, ".cm-content", comment);
+}
+
+/** Presses the primary button to check an answer. Returns whether it passed. @param {Tab} page */
+async function check(page) {
+  await page.locator("#task > .actions button, #parts button").first().waitFor();
+  await page.locator("#next[aria-disabled=false]", { hasText: /Check|denetle/ }).click();
+  await page.locator("#next[aria-disabled=false]").waitFor();
+  await page.locator("#verdict > :first-child:is(.success, .bad)").waitFor();
+  return await page.locator("#verdict .success").count() > 0;
+}
+
+/** @param {Tab} page */
+async function startOver(page) {
+  await page.click("#menu summary");
+  await page.click("#reset");
+  await page.click("#notice .danger");
+}
+
+/** @param {Tab} page */
+async function changeLanguage(page) {
+  const before = await page.getAttribute("html", "lang");
+  await page.click("a.dil, #twin");
+  await page.locator(`html:not([lang=${before}])`).waitFor({ state: "attached" });
+  await page.waitForLoadState();
+}
+
+/** Runs checks by name, each in the emptied profile, and reports all that fail. @param {Profile} profile @param {Record<string, (profile: Profile) => Promise<void>>} checks */
+async function runChecks(profile, checks) {
+  const failed = [];
+  for (const [name, run] of Object.entries(checks)) {
+    if (!new RegExp(process.env.CHECKS ?? "").test(name)) continue;
+    await profile.empty();
+    const error = await run(profile).then(() => null, (thrown) => thrown);
+    console.log(error ? `  FAILED ${name}\n${error.stack}` : `  ${name}`);
+    if (error) failed.push(name);
+  }
+  await profile.close();
+  assert.deepEqual(failed, []);
+}
+
+module.exports = { Profile, annotate, changeLanguage, check, choose, courseFile, isLive, runChecks, shell, shows, startOver, write };

@@ -1,0 +1,178 @@
+// Called by web-check.cjs: seeded random walks through the workspace. WALKS is their number, and SEED that of the first.
+//
+// A walk types marked texts and commands between reloads, tabs, languages, resets and imports. At its end every mark
+// is where the learner left it, and `prova grade` agrees with the page's last check.
+"use strict";
+const assert = require("node:assert/strict");
+const { Profile, annotate, changeLanguage, check, choose, runChecks, shell, shows } = require("./web-check-steps.cjs");
+
+/** @typedef {import("playwright-core").Page} Tab */
+
+const STEPS = 8;
+const ADDRESSES = { sandbox: "", manifest: "#exercise=01-a", questions: "#exercise=01-b" };
+/** The number of the right choice in each question of 01-b. */
+const RIGHT = [0, 1, 0, 1];
+
+/** Returns a generator of whole numbers below its argument. @param {number} seed */
+function randomSource(seed) {
+  let state = seed;
+  return (/** @type {number} */ count) => {
+    state = (state + 0x9e3779b9) | 0;
+    const mixed = Math.imul(state ^ (state >>> 16), 0x21f0aaad);
+    return (Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97) >>> 8) % count;
+  };
+}
+
+class Walk {
+  /** @param {InstanceType<typeof Profile>} profile @param {Tab} page @param {number} seed */
+  constructor(profile, page, seed) {
+    this.profile = profile;
+    this.page = page;
+    this.random = randomSource(seed);
+    /** @type {Tab | null} */
+    this.otherTab = null;
+    /** The marks by where they were typed. @type {Record<"objects" | "notes" | "sandbox" | "manifest", string[]>} */
+    this.marks = { objects: [], notes: [], sandbox: [], manifest: [] };
+    /** The choices in the form of 01-b. @type {number[]} */
+    this.choices = [];
+    /** The result of the last check of each exercise. @type {Record<string, string>} */
+    this.results = {};
+    this.count = 0;
+  }
+
+  /** @param {keyof Walk["marks"]} kind */
+  mark(kind) {
+    this.marks[kind].push(`mark-${++this.count}-end`);
+    return `mark-${this.count}-end`;
+  }
+
+  /** @param {keyof typeof ADDRESSES} place */
+  async go(place) {
+    await this.page.evaluate((hash) => location.hash === hash || (location.hash = hash), ADDRESSES[place]);
+    if (place === "sandbox") await this.page.locator("#start:visible").waitFor();
+    else await shows(this.page, "#crumbs", ADDRESSES[place].slice(-4));
+    await this.page.locator("#next[aria-disabled=false]").waitFor();
+  }
+
+  /** Opens the editor, in which all earlier marks must stand. @param {"sandbox" | "manifest"} place */
+  async edit(place) {
+    await this.go(place);
+    await this.page.click("#tab-editor");
+    await this.page.locator("#editor .files button", { hasText: place === "sandbox" ? /^sample-web.yaml$/ : /^bilet.yaml$/ }).click();
+    await shows(this.page, ".cm-content", place === "sandbox" ? "nginx" : "bilet");
+    for (const mark of this.marks[place]) await shows(this.page, ".cm-content", mark);
+  }
+
+  async command() {
+    await this.go("sandbox");
+    await shell(this.page, `kubectl create configmap ${this.mark("objects")}; echo ${this.mark("notes")} >> notes.txt`);
+  }
+
+  async typeInSandbox() {
+    await this.edit("sandbox");
+    await annotate(this.page, this.mark("sandbox"));
+  }
+
+  async typeInExercise() {
+    await this.edit("manifest");
+    await annotate(this.page, this.mark("manifest"));
+  }
+
+  async answer() {
+    await this.go("questions");
+    this.choices = RIGHT.map((right) => (this.random(6) ? right : 1 - right));
+    for (const [index, choice] of this.choices.entries()) await this.page.locator(".questions fieldset").nth(index).locator("input").nth(choice).check();
+    if (this.random(3) === 0 || await this.page.locator("#verdict .success").count()) return;
+    this.results["01-b"] = await check(this.page) ? "passed" : "failed";
+    assert.equal(this.results["01-b"] === "passed", String(this.choices) === String(RIGHT));
+  }
+
+  async reload() {
+    await this.page.reload();
+  }
+
+  async language() {
+    await this.page.locator("#next[aria-disabled=false]").waitFor();
+    await changeLanguage(this.page);
+  }
+
+  async tab() {
+    const next = this.otherTab ?? await this.profile.open(this.page.url().replace(this.profile.site, ""));
+    [this.page, this.otherTab] = [next, this.page];
+  }
+
+  /** Resets the sandbox or the exercise, and undoes that, at once or after a reload. */
+  async resetAndUndo() {
+    const isSandbox = this.marks.manifest.length === 0 || this.random(2) === 0;
+    if (isSandbox && this.marks.objects.length === 0) await this.command();
+    await this.go(isSandbox ? "sandbox" : "manifest");
+    await this.page.click("#menu summary");
+    await this.page.click("#reset");
+    if (!isSandbox) await this.page.click("#notice .danger");
+    await shows(this.page, "#notice", /started over|Baştan başladınız/);
+    if (this.random(2)) await this.reload();
+    await this.page.locator(isSandbox ? "#undo" : "#task > .actions button").filter({ hasText: /Undo|eri al/ }).click();
+    await this.page.locator("#task > .actions button", { hasText: /Undo|eri al/ }).waitFor({ state: "hidden" });
+    await this.page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes("/undo/")));
+  }
+
+  async export() {
+    await this.page.locator("#next[aria-disabled=false]").waitFor();
+    return this.profile.download(this.page, "#work-bar button:nth-child(2)");
+  }
+
+  async moveToEmptyProfile() {
+    if (this.count === 0) await this.command();
+    const [archive, address] = [await this.export(), this.page.url().replace(this.profile.site, "")];
+    await this.profile.empty();
+    [this.page, this.otherTab] = [await this.profile.open(address), null];
+    await choose(this.page, "#work-bar button:nth-child(3)", archive);
+    await shows(this.page, "#notice", /imported|aktarılan/);
+    await this.page.locator("#notice button").last().click();
+  }
+
+  async verify() {
+    await this.edit("sandbox");
+    const output = await shell(this.page, "kubectl get configmaps -o name; cat notes.txt");
+    for (const mark of [...this.marks.objects, ...this.marks.notes]) assert.ok(output.includes(mark), `${mark} is missing from\n${output}`);
+    if (this.marks.manifest.length) await this.edit("manifest");
+    if (this.choices.length) await this.go("questions");
+    for (const [index, choice] of this.choices.entries()) assert.ok(await this.page.locator(".questions fieldset").nth(index).locator("input").nth(choice).isChecked());
+    const archive = await this.export();
+    if (!this.results["01-b"]) return;
+    const report = JSON.parse(this.profile.run("grade", archive, "--json", "--lang", "en"));
+    /** @type {{ id: string, result: string }[]} */
+    const graded = report.students[0].exercises;
+    assert.equal(graded.find(({ id }) => id.startsWith("01-b"))?.result, this.results["01-b"]);
+    assert.ok(graded.every(({ id, result }) => id.startsWith("01-b") || result !== "passed" && result !== "not-graded"));
+    assert.deepEqual(report.students[0].remarks ?? [], []);
+  }
+}
+
+const ACTIONS = /** @type {const} */ (["command", "typeInSandbox", "typeInExercise", "answer", "reload", "language", "tab", "tab", "resetAndUndo", "moveToEmptyProfile"]);
+
+/** @param {number} seed @returns {[string, (profile: InstanceType<typeof Profile>) => Promise<void>]} */
+const walkOf = (seed) => [`walk ${seed}`, async (profile) => {
+  const walk = new Walk(profile, await profile.open("en/workbench.html"), seed);
+  const taken = [];
+  try {
+    for (let step = 0; step < STEPS; step++) {
+      const action = ACTIONS[walk.random(ACTIONS.length)];
+      taken.push(action);
+      await walk[action]();
+    }
+    taken.push("verify");
+    await walk.verify();
+  } catch (error) {
+    console.log(`  steps: ${taken.join(" ")}`);
+    throw error;
+  }
+}];
+
+/** @param {() => Promise<Tab>} visitor @param {string} base @param {string | undefined} program */
+async function walkAtRandom(visitor, base, program) {
+  const seeds = Array.from({ length: Number(process.env.WALKS ?? 5) }, (_, index) => Number(process.env.SEED ?? 1) + index);
+  await runChecks(new Profile(await visitor(), base, program), Object.fromEntries(seeds.map(walkOf)));
+}
+
+module.exports = { walkAtRandom };

@@ -1,0 +1,23 @@
+// Export, Import and the list of the workspace, for a page with a workbench. It loads when one of them is asked for.
+import { exportWork } from "./archive.js";
+import { load, make } from "./dom.js";
+import { send } from "./engine.js";
+import { addNotice, dismiss } from "./panel/notices.js";
+import { chooseImport, showWork } from "./work-dialog.js";
+
+/** @type {Page.Host} */
+const host = {
+  contents: async () => (await send({ do: "contents" }))?.events.find((event) => event.do === "contents"),
+  checkExport: () => send({ do: "export" }),
+  importFiles: (files) => send({ do: "import", files }),
+  restoreExam: (name) => send({ do: "restore_exam", name }),
+  tell: (text) => addNotice(make("p", {}, text)),
+};
+
+Prova.myWork = async (action) => {
+  dismiss();
+  if (action === "import") return chooseImport(host);
+  if (action === "export") return exportWork(host, true);
+  await load("my-work.css");
+  return showWork(host);
+};

@@ -1,0 +1,126 @@
+// The dialog that lists the workspace, with Export and Import. Every page opens the same one.
+import { download, exportWork, importWork } from "./archive.js";
+import { button, fill, make } from "./dom.js";
+import { ANSWERS, DRAFTS, NOTES, files, isAtRisk, originalOf, savedAt, write } from "./workspace.js";
+import { restore } from "./versions.js";
+
+/** The first group that matches a name lists it. Prova writes the files of the nameless group itself. @type {[string, RegExp][]} */
+const GROUPS = [
+  ["{{Saklanan sürümler|Kept versions}}", /\.(eski|gelen)(-\d+)?$/],
+  ["", /^\.prova\/(page\/|answers\/(quiz\/|sahne-))|^alistirmalar\/.*\/(text\.md|revision\.txt)$/],
+  ["{{Denetlenmemiş taslaklar|Unchecked drafts}}", /^\.prova\/(drafts|answers)\//],
+  ["{{Oturumlar|Sessions}}", /^\.prova\/oturum/],
+  ["{{Yanıtlar ve sınavlar|Answers and exams}}", /^(alistirmalar\/|exam-)/],
+  ["{{Sahneler ve kabuk çıktıları|Scenes and shell output}}", /^\.prova\/workbench-run-/],
+  ["{{İlerleme ve komut geçmişi|Progress and command history}}", /^\.prova\/[^/]+$/],
+  ["{{Dosyalar|Files}}", /./],
+];
+
+/** @param {string} name */
+export const shortName = (name) => name.split("/").pop() ?? name;
+/** A file's name without the folders that only sort the workspace. @param {string} name */
+const labelOf = (name) => (originalOf(name) ?? name).replace(/^\.prova\/((drafts\/)?(\.prova\/)?(files\/|answers\/|workbench-run-)?)/, "").replace(/^alistirmalar\//, "");
+
+/** What a person can read of a file. @param {string} name */
+function readableText(name) {
+  const text = files.get(name) ?? "";
+  try {
+    if (name.startsWith(DRAFTS)) return JSON.parse(text).text;
+    if (name.startsWith(ANSWERS)) return JSON.parse(text).value;
+    if (name.startsWith(".prova/workbench-run-")) return JSON.parse(text).transcript.map((/** @type {string[]} */ [, line]) => line).join("\n");
+  } catch {
+    // A damaged file is shown as it is.
+  }
+  return text;
+}
+
+/** Whether the browser takes one more small text. */
+function canStore() {
+  try {
+    localStorage.setItem("prova:probe", " ".repeat(1024));
+    localStorage.removeItem("prova:probe");
+    return !isAtRisk();
+  } catch {
+    return false;
+  }
+}
+
+/** @param {Page.Host} host @param {string} version */
+export async function restoreVersion(host, version) {
+  if (version.startsWith("exam-")) await host.restoreExam(version);
+  else restore(version);
+}
+
+/** @param {Page.Host} host @param {string} name @param {string | undefined} title @param {{ close(): void, refresh(): void }} dialog */
+function drawRow(host, name, title, { close, refresh }) {
+  const [time, label, open] = [savedAt(name), title || labelOf(name), host.opener?.(name)];
+  const date = time && make("time", {}, new Date(time).toLocaleString("{{tr|en-GB}}", { dateStyle: "medium", timeStyle: "short" }));
+  const details = make("details", {}, make("summary", {}, make("span", {}, label), date || ""));
+  details.ontoggle = () => details.children.length === 1 && details.append(make("pre", { tabIndex: 0 }, readableText(name)));
+  /** @param {string} word @param {() => unknown} act */
+  const action = (word, act) => Object.assign(button(word, act), { ariaLabel: `${word}: ${label}` });
+  const remove = () => {
+    if (!confirm(`{{Bu dosya kalıcı olarak silinsin mi?|Delete this file for good?}}\n${label}`)) return;
+    write({ [name]: null });
+    refresh();
+  };
+  return make("li", {}, details,
+    open && action("{{Aç|Open}}", () => {
+      close();
+      open();
+    }),
+    originalOf(name) && action("{{Geri yükle|Restore}}", () => restoreVersion(host, name).then(refresh)),
+    action("{{İndir|Download}}", () => download(shortName(originalOf(name) ?? name), name.startsWith(DRAFTS) ? readableText(name) : files.get(name) ?? "")),
+    !/^\.prova\/(ilerleme|dersler)\.ron$/.test(name) && action("{{Sil|Delete}}", remove));
+}
+
+/** @param {Page.Host} host @param {Record<string, string>} titles @param {{ close(): void, refresh(): void }} dialog */
+function drawList(host, titles, dialog) {
+  const names = [...files.keys()].sort((one, other) => (savedAt(other) ?? 0) - (savedAt(one) ?? 0));
+  const sections = GROUPS.flatMap((group) => {
+    const own = names.filter((name) => GROUPS.find(([, pattern]) => pattern.test(name)) === group);
+    return group[0] && own.length ? [make("h3", {}, group[0]), make("ul", {}, ...own.map((name) => drawRow(host, name, titles[name], dialog)))] : [];
+  });
+  if (!canStore()) return [make("p", "risk", "{{Tarayıcının depolama alanı dolu ya da kapalı: yeni çalışmanız yalnızca bu sayfa açıkken duruyor. Dışa aktarın, sonra gerekmeyenleri silin.|The browser's storage is full or off, so new work lasts only while its page is open. Export it, and then delete what you do not need.}}"), ...sections];
+  return names.some((name) => !name.startsWith(NOTES)) ? sections : [make("p", {}, "{{Henüz bir şey saklanmadı.|Nothing is stored yet.}}")];
+}
+
+/** @param {Page.Host} host @param {() => void} [onChosen] */
+export function chooseImport(host, onChosen) {
+  const picker = make("input", { type: "file", multiple: true, hidden: true });
+  picker.oncancel = () => picker.remove();
+  picker.onchange = () => {
+    onChosen?.();
+    picker.remove();
+    importWork(host, [...picker.files ?? []]);
+  };
+  // Outside a modal dialog the input would be inert.
+  (document.querySelector("dialog[open]") ?? document.body).appendChild(picker).click();
+}
+
+/** @param {Page.Host} host */
+export async function showWork(host) {
+  const list = make("div", { id: "stored" });
+  /** @type {Record<string, string>} */
+  let titles = {};
+  const close = () => dialog.close();
+  const refresh = () => fill(list, ...drawList(host, titles, { close, refresh }));
+  /** The dialog would hide what an export has to say. @param {boolean} isWhole */
+  const save = (isWhole) => {
+    close();
+    return exportWork(host, isWhole);
+  };
+  /** @type {HTMLDialogElement} */
+  const dialog = make("dialog", { id: "files-dialog", ariaLabel: "{{Çalışmam|My work}}", onclose: () => dialog.remove() },
+    make("h2", {}, "{{Çalışmam|My work}}", button("{{Kapat|Close}}", close)),
+    make("p", {}, "{{Çalışmanız yalnızca bu tarayıcıda saklanır. Başka bir tarayıcıya taşımak için dışa aktarın. İçe aktarma hiçbir şeyi silmez.|Your work is stored in this browser only. Export it to move it to another one. An import deletes nothing.}}"),
+    make("div", "bar", Object.assign(button("{{Dışa aktar|Export}}", () => save(true), "main"), { id: "export" }), Object.assign(button("{{İçe aktar|Import}}", () => chooseImport(host, close)), { id: "import" })),
+    make("p", {}, "{{Teslim ederken yalnızca yanıtlarınızı gönderin: dosyalarınızda, koşularınızda ve komut geçmişinizde Secret'lar olabilir.|To hand in, send your answers alone: your files, runs and command history can hold Secrets.}}"),
+    make("div", "bar", Object.assign(button("{{Yalnızca yanıtları indir|Download the answers alone}}", () => save(false)), { id: "answers" })),
+    list);
+  refresh();
+  document.body.appendChild(dialog).showModal();
+  if (![...files.keys()].some((name) => name.startsWith(".prova/oturum"))) return;
+  titles = (await host.contents())?.titles ?? {};
+  refresh();
+}

@@ -1,0 +1,65 @@
+//! The dashboard's runs and files are stored in the workspace, and open again as they were left.
+
+use serde_json::json;
+
+use crate::page::{MANIFEST, TestPage, expect_string, upload_json};
+
+fn address(page: &mut TestPage) -> String {
+    page.send(json!("address"));
+    expect_string(&page.take_output("address")["fragment"])
+}
+
+fn reload(page: &mut TestPage) -> TestPage {
+    TestPage::with_files(page.files.clone(), &address(page))
+}
+
+#[test]
+fn a_changed_run_reopens_on_its_branch_beside_the_original() {
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
+    page.enter_line(":crash(node(\"n1\"))");
+    page.enter_line(":goto 25s");
+    assert!(address(&mut page).starts_with("session="));
+    let mut reloaded = reload(&mut page);
+    assert_eq!(reloaded.digest(), page.digest());
+    assert_eq!(reloaded.files, page.files);
+    reloaded.press_button("branches");
+    let screen = reloaded.screen();
+    assert!(screen.contains("original") && screen.contains("crash(node"), "{screen}");
+}
+
+#[test]
+fn the_address_of_a_session_opens_nothing_in_another_browser() {
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
+    page.enter_line(":kubectl create configmap mine");
+    let mut other = TestPage::open(&address(&mut page));
+    assert!(other.read_message_text().contains("not stored in this browser"));
+    assert!(other.frame["run"].is_null());
+}
+
+#[test]
+fn a_dropped_manifest_is_stored_before_any_action() {
+    let mut page = TestPage::open("home");
+    page.send(json!({"add": {"files": [upload_json("mine.yaml", MANIFEST)], "purpose": "drop"}}));
+    page.enter_line(":goto 20s");
+    assert_eq!(page.files[".prova/files/dashboard/mine.yaml"], MANIFEST);
+    assert_eq!(reload(&mut page).digest(), page.digest());
+}
+
+#[test]
+fn a_file_written_at_the_prompt_survives_a_reload() {
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
+    page.enter_line(":kubectl get pods -o name > pods.txt");
+    let mut page = reload(&mut page);
+    page.press_button("kubectl");
+    page.enter_line("sed s/^/from-/ pods.txt");
+    assert!(page.screen().contains("from-pod/ilk-pod"), "{}", page.screen());
+}
+
+#[test]
+fn the_hint_after_a_download_quotes_a_name_with_spaces() {
+    let mut page = TestPage::open("home");
+    page.send(json!({"add": {"files": [upload_json("my app.yaml", MANIFEST)], "purpose": "open"}}));
+    page.enter_line(":crash(node(\"n1\"))");
+    page.enter_line(":save my run");
+    assert!(page.screen().contains("prova dashboard 'my run.ron'"), "{}", page.screen());
+}
