@@ -1,6 +1,7 @@
 //! Handles command lines that omit `kubectl`.
 
 use super::programs::PROGRAMS;
+use crate::ui_texts::escaping::quote_word;
 
 /// Whether a line is a kubectl command without the leading `kubectl`. For names that are also shell commands,
 /// such as `cp` and `diff`, the arguments determine which is meant.

@@ -8,10 +8,11 @@ use crate::kernel::StableSort as _;
 use crate::runner::Run;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::escaping::quote_word;
 
 use super::files::{HOME, host_name};
 use super::programs::PROGRAMS;
-use super::{HostFiles, Status, Workstation, quote_word};
+use super::{HostFiles, Status, Workstation};
 
 const MAX_COMPLETIONS: usize = 60;
 

@@ -59,6 +59,7 @@ use ui_state::UiState;
 pub use super::screen_model::Focus;
 pub use display_options::DisplayOptions;
 pub use exercises::GradingUpdate;
+pub use host::branch_sources::{BranchSelection, BranchSource};
 pub use host::browser_access::CurrentBranch;
 pub use open_scenario_state::LoadedScenario;
 

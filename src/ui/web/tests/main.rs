@@ -4,5 +4,6 @@ mod compatibility;
 mod encodings;
 mod links;
 mod page;
+mod sessions;
 mod work;
 mod workbench;
