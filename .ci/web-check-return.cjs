@@ -142,7 +142,7 @@ const READING = {
     // The first load of the index fails, without an error in the console.
     await page.addInitScript(() => {
       const { append } = Element.prototype;
-      Element.prototype.append = function (...nodes) {
+      Element.prototype.append = function (/** @type {(Node | string)[]} */ ...nodes) {
         if (!(nodes[0] instanceof HTMLScriptElement && nodes[0].src.endsWith("dizin.js")) || sessionStorage.failed) return append.apply(this, nodes);
         sessionStorage.failed = true;
         nodes[0].dispatchEvent(new Event("error"));

@@ -28,6 +28,7 @@ class Profile {
     page.on("dialog", (dialog) => dialog.accept());
     if (screen) await page.setViewportSize(screen);
     await page.goto(this.site + address);
+    if (address.includes("workbench.html")) await page.locator("#next[aria-disabled=false]").waitFor();
     return page;
   }
 

@@ -291,7 +291,11 @@
     if (!state.busy) times.tick = performance.now();
     state = response;
     workspace.write(response.writes, since);
-    for (const name of Object.keys(response.writes)) files.changed(name);
+    for (const [name, text] of Object.entries(response.writes)) {
+      // After a reset, a draft would hide the starter file.
+      if (text === null) workspace.setAside(workspace.DRAFTS + name);
+      files.changed(name);
+    }
     if (response.frame) {
       times.frame = performance.now();
       show(response.frame);

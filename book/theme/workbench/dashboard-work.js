@@ -1,11 +1,11 @@
 // Gives the dashboard's scripts the modules that it shares with the other pages.
 import { BYTES_MAX, TOO_LARGE, download, exportWork, importWork, upload } from "./archive.js";
 import { setting } from "./memory.js";
-import { keepDraft, setLapsedDraftAside, textOf } from "./versions.js";
+import { keepDraft, setAside, setLapsedDraftAside, textOf } from "./versions.js";
 import { shortName, showWork } from "./work-dialog.js";
 import { DRAFTS, engineFiles, files, isPageFile, keep, originalOf, revision, watch, write } from "./workspace.js";
 
 Object.assign(Prova, {
-  workspace: { DRAFTS, engineFiles, files, isPageFile, keep, originalOf, revision, watch, write, keepDraft, setLapsedDraftAside, setting, textOf },
+  workspace: { DRAFTS, engineFiles, files, isPageFile, keep, originalOf, revision, watch, write, keepDraft, setAside, setLapsedDraftAside, setting, textOf },
   archive: { BYTES_MAX, TOO_LARGE, download, exportWork, importWork, upload, shortName, showWork },
 });

@@ -145,7 +145,7 @@ function setTitle(text) {
 }
 
 async function route() {
-  const [request, { tab, sheet }] = [addressed(), history.state ?? {}];
+  const [request, { sheet }] = [addressed(), history.state ?? {}];
   const isTask = request?.do === "exercise" || request?.do === "exam";
   start.hidden = isTask;
   scrollTo(0, 0);
@@ -158,7 +158,7 @@ async function route() {
   start.hidden = isTask && Boolean(state.exercise);
   setTitle(start.hidden && state.exercise?.title || title);
   for (const link of all("a.dil")) Object.assign(link, { hash: location.hash });
-  selectTab(tab ?? workTab());
+  selectTab(history.state?.tab ?? workTab());
   setSheet(Boolean(request && (state.player || state.exercise)) && (sheet ?? !isTask));
   updateFrame();
 }

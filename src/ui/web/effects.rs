@@ -29,6 +29,7 @@ impl BrowserHost {
             self.app.effects().into_iter().for_each(|effect| self.execute_effect(effect));
         }
         self.grader.clear_if_closed(&self.app);
+        self.store_new_history();
         if self.app.take_unsaved_lessons().is_some() {
             self.merge_lessons(true);
         }

@@ -97,6 +97,7 @@ impl BrowserHost {
         host.resize(start.size.unwrap_or(options.size));
         host.merge_progress();
         host.merge_lessons(false);
+        host.load_history();
         host
     }
 

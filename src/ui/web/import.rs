@@ -15,6 +15,7 @@ use prova_ui_texts::Key as _;
 
 use crate::exam_copies::preferred_exam;
 use crate::grader::has_work;
+use crate::history::HISTORY_FILE;
 use crate::host::BrowserHost;
 use crate::progress::progress_file_for;
 use crate::sessions::SESSION_STEM;
@@ -60,6 +61,10 @@ impl BrowserHost {
         let lang = self.lang();
         let (mut lines, mut imported, mut is_bad) = (Vec::new(), Vec::new(), false);
         for (name, text) in files {
+            if name.ends_with(HISTORY_FILE) {
+                self.merge_history(&text);
+                continue;
+            }
             let hidden = hidden_name(&name);
             let outcome = if let Some(kind) = progress_file_for(&text).filter(|_| hidden.is_none())
             {

@@ -11,6 +11,7 @@
 //! | `store` `workspace` `progress` | the copy of the workspace, its names, and learner progress |
 //! | `import` `exam_copies` | merging imported files; choosing and restoring a copy of an exam |
 //! | `sessions` `own_files` | the dashboard's stored runs, and its dropped and written files |
+//! | `history` | the prompt's history |
 //! | `grader` | grading, one seed at a time |
 //! | `inputs` | files that are dropped, pasted or edited |
 //! | `link` `link_limits` `moments` | link format, resource limits, and creating and opening links |
@@ -21,6 +22,7 @@ mod effects;
 mod exam_copies;
 mod frame;
 mod grader;
+mod history;
 mod host;
 mod import;
 mod inputs;

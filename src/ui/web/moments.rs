@@ -14,6 +14,7 @@ use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
 use prova_kernel::StableSort as _;
+use prova_runner::compact_steps;
 use prova_scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
 use prova_scenario::source::{ReadError, Sources};
 use prova_scenario::{Overrides, load};
@@ -232,7 +233,8 @@ impl BrowserHost {
         } else {
             let step =
                 |at, source: &str| format!("(at: \"{}\", do: {source})", link::format_time(at));
-            steps.extend(actions.iter().map(|(at, action)| step(*at, &action.words)));
+            let actions = actions.iter().map(|(at, action)| (*at, action.words.as_str()));
+            steps.extend(compact_steps(actions).iter().map(|(at, source)| step(*at, source)));
         }
         Ok(RunLink {
             version: Some(build_id_for_links()),

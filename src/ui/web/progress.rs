@@ -10,6 +10,7 @@ use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_scenario::format_version::NewerFormatVersion;
 use prova_ui_texts::Key as _;
 
+use crate::history::HISTORY_FILE;
 use crate::host::BrowserHost;
 use crate::texts::WebMessage;
 use crate::workspace::DASHBOARD_FOLDER;
@@ -98,9 +99,12 @@ impl BrowserHost {
     /// Handles a file change made by another tab.
     pub(crate) fn on_storage_changed(&mut self, name: &str, text: Option<String>, conflict: bool) {
         let is_removed = text.is_none();
-        self.store.update_cache(name, text);
+        self.store.update_cache(name, text.clone());
         match name {
             PROGRESS_FILE | LESSONS_FILE if is_removed => {}
+            HISTORY_FILE if conflict => self.merge_history(&text.unwrap_or_default()),
+            HISTORY_FILE if is_removed => self.app.restore_prompt_history(Vec::new()),
+            HISTORY_FILE => self.load_history(),
             PROGRESS_FILE => self.merge_progress(),
             LESSONS_FILE => self.merge_lessons(conflict),
             _ => {

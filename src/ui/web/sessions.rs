@@ -80,6 +80,14 @@ impl BrowserHost {
         Some((self.app.branch_action_counts(), self.app.branch_selection()?))
     }
 
+    /// Whether the actions after the first `stored` are only the latest repetitions of a request loop.
+    pub(crate) fn is_loop_save_postponed(&self, stored: usize) -> bool {
+        self.app.timeline().is_some_and(|(_, timeline)| {
+            let actions = timeline.actions();
+            actions.len() > stored && !actions.is_save_due(stored, timeline.cursor().at)
+        })
+    }
+
     fn is_in_course(&self) -> bool {
         self.app.current_exercise_id().is_some() || self.app.current_chapter_id().is_some()
     }
@@ -112,6 +120,14 @@ impl BrowserHost {
                 return;
             }
             self.begin_session();
+        }
+        let stored = self.session.as_ref().and_then(|session| session.state.as_ref());
+        if let Some((counts, selection)) = stored
+            && *selection == state.1
+            && self.app.is_busy()
+            && self.is_loop_save_postponed(counts[selection.current])
+        {
+            return;
         }
         let Some(mut session) = self.session.take_if(|own| own.state.as_ref() != Some(&state))
         else {

@@ -23,6 +23,7 @@ const END_MAX: SimTime = SimTime::from_secs(31 * 24 * 3_600);
 #[serde(default)]
 pub(super) struct SavedWork {
     transcript: Vec<(u8, String)>,
+    #[serde(with = "compacted")]
     steps: Vec<Step>,
     undo_counts: Vec<usize>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -43,6 +44,37 @@ pub(super) struct SavedWork {
     script_end_nanos: Option<u64>,
     /// False for steps that name the pods of the manifests that the scenarios applied up to 0.12.0.
     uses_current_manifest: bool,
+}
+
+/// Stores the requests of a loop as one step.
+pub(super) mod compacted {
+    use prova_kernel::SimTime;
+    use prova_runner::{compact_steps, expand_steps};
+    use serde::{Deserialize as _, Deserializer, Serializer};
+
+    use super::Step;
+
+    fn timed((nanos, step): &Step) -> (SimTime, &str) {
+        (SimTime::from_nanos(*nanos), step)
+    }
+
+    fn in_nanos((at, step): (SimTime, String)) -> Step {
+        (at.as_nanos(), step)
+    }
+
+    pub(in crate::workbench) fn serialize<S: Serializer>(
+        steps: &[Step],
+        to: S,
+    ) -> Result<S::Ok, S::Error> {
+        to.collect_seq(compact_steps(steps.iter().map(timed)).into_iter().map(in_nanos))
+    }
+
+    pub(in crate::workbench) fn deserialize<'d, D: Deserializer<'d>>(
+        from: D,
+    ) -> Result<Vec<Step>, D::Error> {
+        let steps = expand_steps(Vec::<Step>::deserialize(from)?.iter().map(timed));
+        Ok(steps.map_err(serde::de::Error::custom)?.into_iter().map(in_nanos).collect())
+    }
 }
 
 impl SavedWork {
@@ -100,6 +132,7 @@ impl Workbench {
         for (style, line) in &work.transcript {
             self.host.app.restore_prompt_line(role_of(*style), line);
         }
+        self.host.load_history();
         (self.open.is_touched, self.open.is_following) = (true, true);
         self.open.saved = Some(work);
         true
@@ -148,8 +181,17 @@ impl Workbench {
         Ok(())
     }
 
+    fn stored_step_count(&self) -> usize {
+        self.open.saved.as_ref().map_or(0, |saved| saved.steps.len())
+    }
+
     pub(super) fn store_work(&mut self) {
         if !self.open.is_touched || self.open.run_number.is_none() || self.open.is_stale {
+            return;
+        }
+        if self.wake_millis().is_some()
+            && self.host.is_loop_save_postponed(self.stored_step_count())
+        {
             return;
         }
         let mut size = 0;

@@ -16,6 +16,7 @@ const RESTORE_DELAY: Span = Span::millis(300);
 pub(super) struct DiscardedSteps {
     /// The number of steps that precede them.
     kept: usize,
+    #[serde(with = "super::saved_work::compacted")]
     steps: Vec<Step>,
     undo_counts: Vec<usize>,
 }

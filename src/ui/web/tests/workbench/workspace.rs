@@ -47,7 +47,7 @@ fn a_reset_keeps_the_run() {
     let name = ".prova/workbench-run-1-a-first-pod.json";
     let run = bench.files[name].clone();
     bench.send(json!({"do": "reset"}));
-    assert_eq!(bench.files, StoredFiles::from([(format!("{name}.eski"), run)]));
+    assert_eq!((bench.files.get(name), &bench.files[&format!("{name}.eski")]), (None, &run));
 }
 
 #[test]
@@ -141,4 +141,30 @@ fn a_word_is_no_attempt_at_a_question_that_asks_for_a_number() {
     bench.send(json!({"do": "quiz", "chapter": "5", "id": "5-4", "answer": "abc"}));
     assert_has(&bench.take_event("unreadable"), "number");
     assert!(bench.files.is_empty());
+}
+
+#[test]
+fn a_request_loop_is_stored_compactly_and_restored_whole() {
+    let mut bench = Bench::open(first_pod("1/a"));
+    bench.run("kubectl expose pod ilk-pod --port=80 --type=NodePort");
+    bench.run("port=$(kubectl get svc ilk-pod -o jsonpath={..nodePort})");
+    bench.run("while true; do curl -s n1:$port > /dev/null; done &");
+    bench.run("sleep 120; kill %1; kubectl create configmap after");
+    let stored = &bench.files[".prova/workbench-run-1-a-first-pod.json"];
+    assert!(stored.contains("again") && stored.len() < 10_000, "{} bytes", stored.len());
+    let list = "kubectl get configmap after -o yaml";
+    assert_eq!(bench.reload(first_pod("1/a")).run(list), bench.run(list));
+}
+
+#[test]
+fn the_history_is_shared_by_scenes_and_merged_by_an_import() {
+    let [mut first, mut second] = ["1/a", "2/a"].map(|id| Bench::open(first_pod(id)));
+    first.run("echo from-$((1 + 1))");
+    second.run("echo other");
+    second.import(&first.files);
+    let mut bench = second.reload(first_pod("3/a"));
+    for key in ["\x1b[A", "\x1b[A", "\r"] {
+        bench.input(key);
+    }
+    assert_has(&bench.terminal.text(), "from-2");
 }
