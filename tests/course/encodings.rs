@@ -1,7 +1,5 @@
 //! Tests what teachers and students get for a file that was saved in a code page.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova_course::embedded_assets;
 use serde_json::Value;
 

@@ -17,6 +17,7 @@ use prova_ui_texts::{Key as _, Lang};
 
 use crate::exam_copies::preferred_exam;
 use crate::grader::has_work;
+use crate::history::HISTORY_FILE;
 use crate::host::BrowserHost;
 use crate::progress::progress_file_for;
 use crate::sessions::SESSION_STEM;
@@ -62,6 +63,10 @@ impl BrowserHost {
         let lang = self.lang();
         let (mut lines, mut imported, mut is_bad) = (Vec::new(), Vec::new(), false);
         for (name, decoded) in files {
+            if name.ends_with(HISTORY_FILE) {
+                self.merge_history(&decoded.text);
+                continue;
+            }
             let hidden = hidden_name(&name);
             let warning = decoded.warning(&name, lang);
             let text = decoded.text;

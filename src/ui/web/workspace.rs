@@ -9,6 +9,7 @@ use prova_course::review::SOLVED_FILE;
 use prova_course::shown_solutions::MARKER_FILE;
 use prova_course::{Exercise, practice};
 use prova_dashboard::hosting::PROGRESS_FILE;
+use prova_ui_texts::Lang;
 use serde::Deserialize;
 
 use crate::store::BrowserStore;
