@@ -55,6 +55,22 @@ fn killed_shell_is_resumed_with_its_namespace_and_history() {
 }
 
 #[test]
+fn shell_resumes_a_killed_server_in_its_namespace() {
+    let dir = test_dir("killed-server");
+    let mut server = command("prova serve", &dir).spawn().unwrap();
+    wait_until(|| file_contains(&dir, ".prova/kubeconfig", "current-context"));
+    let edited =
+        read(&dir, ".prova/kubeconfig").replace("  context:\n", "  context:\n    namespace: lab\n");
+    write_file(&dir, ".prova/kubeconfig", &edited);
+    wait_until(|| file_contains(&dir, ".prova/serve-1.ron", "lab"));
+    server.kill().unwrap();
+    server.wait().unwrap();
+
+    let output = assert_exits(0, &mut command("prova shell --resume", &dir), "kubectl get pods\n");
+    assert!(stderr_text(&output).contains("in lab namespace"), "{}", stderr_text(&output));
+}
+
+#[test]
 fn piped_script_leaves_nothing() {
     let dir = test_dir("piped-script");
     assert_exits(0, &mut command("prova shell", &dir), "kubectl create configmap a\n");

@@ -21,6 +21,7 @@ use crate::cli::scenario_paths::expand_home;
 use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
 use crate::cli::serving::save_as_scenario::{ServedSession, newest_session};
+use crate::cli::serving::served_namespace::NamespaceWatch;
 use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shutdown_signals::catch_signals;
 use crate::cli::serving::{TimelineServer, kubeconfig_location};
@@ -107,8 +108,10 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     let json = matches.get_flag("json");
     print_connection_info(&config, &path, json, screen);
 
+    let mut namespace = NamespaceWatch::new(path);
     while !shutdown.load(Ordering::SeqCst) {
         server.wait();
+        namespace.poll(&mut server, &mut timeline);
         server.clock.tick(&mut timeline);
         server.poll(&mut timeline);
         if let Some(warning) = server.recorder.as_mut().and_then(|recorder| recorder.warning.take())

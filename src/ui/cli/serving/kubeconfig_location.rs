@@ -82,13 +82,25 @@ pub(crate) fn find_kubeconfig(explicit: Option<&str>) -> Option<Kubeconfig> {
 
 /// Reads a kubeconfig written by Prova, even if kubectl has since rewritten it.
 fn read_kubeconfig(path: &Path) -> Option<Kubeconfig> {
+    Kubeconfig::from_json(&read_as_json(path)?)
+}
+
+/// The namespace of a kubeconfig's current context, which is empty if the context sets none.
+pub(super) fn current_namespace(path: &Path) -> Option<String> {
+    let config = read_as_json(path)?;
+    let mut contexts = config.get("contexts")?.as_array()?.iter();
+    let current = contexts.find(|context| context["name"] == config["current-context"])?;
+    Some(current["context"]["namespace"].as_str().unwrap_or_default().to_owned())
+}
+
+fn read_as_json(path: &Path) -> Option<serde_json::Value> {
     let text = path.is_file().then(|| read_text_file::read(path))?.ok()?;
     let mut files = SourceFiles::new();
     let id = files.add("kubeconfig", text);
     let file = files.get(id)?;
     let documents = yaml::parse_yaml_documents(file, (id, file.whole()), &mut Diagnostics::new());
     let [document] = documents.as_slice() else { return None };
-    Kubeconfig::from_json(&document.root.json())
+    Some(document.root.json())
 }
 
 /// The lines that set `KUBECONFIG`, one for each shell that the user may be in.

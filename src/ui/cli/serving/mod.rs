@@ -11,6 +11,7 @@
 //! | `clock_endpoints` `clock_steps` | the endpoints under `/prova/v1/`; the steps of `clock do` |
 //! | `session_recorder` `growing_scenario` | recording the session to a scenario file while it runs |
 //! | `kubeconfig_location` | writing and finding the kubeconfig |
+//! | `served_namespace` | the namespace that a client has made current |
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `shell_driver` | running the student's shell |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session as scenario files; starting the cluster |
@@ -27,6 +28,7 @@ pub(super) mod kubectl_driver;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;
 pub(super) mod save_schedule;
+pub(super) mod served_namespace;
 pub(super) mod session_recorder;
 pub(super) mod shell_driver;
 pub(super) mod shutdown_signals;

@@ -1,0 +1,51 @@
+//! Follows the current namespace in a server's kubeconfig, which the user's own kubectl rewrites, so that
+//! `prova shell --resume` continues the session in that namespace.
+
+use std::path::PathBuf;
+use std::time::SystemTime;
+
+use crate::prompt_shell::{Workstation, join_words};
+use crate::runner::Timeline;
+use crate::ui_texts::Lang;
+
+use super::{TimelineServer, kubeconfig_location};
+
+#[derive(Debug)]
+pub(crate) struct NamespaceWatch {
+    kubeconfig: PathBuf,
+    modified: Option<SystemTime>,
+    /// Empty until the user sets one.
+    namespace: String,
+}
+
+impl NamespaceWatch {
+    pub(crate) fn new(kubeconfig: PathBuf) -> NamespaceWatch {
+        NamespaceWatch { kubeconfig, modified: None, namespace: String::new() }
+    }
+
+    /// Passes a change of the namespace to the server's session.
+    pub(crate) fn poll(&mut self, server: &mut TimelineServer, timeline: &mut Timeline) {
+        let modified = self.kubeconfig.metadata().and_then(|file| file.modified()).ok();
+        if modified == self.modified {
+            return;
+        }
+        // kubectl may be in the middle of its write, so the next poll reads the file again.
+        let Some(namespace) = kubeconfig_location::current_namespace(&self.kubeconfig) else {
+            return;
+        };
+        self.modified = modified;
+        if namespace == self.namespace {
+            return;
+        }
+
+        // The session stores the prompt's kubeconfig, which has none of the server's tokens.
+        let mut shell = Workstation::new(Lang::En, None, false);
+        let flag = format!("--namespace={namespace}");
+        shell.enter_line(&join_words(
+            &["config", "set-context", "--current", &flag].map(str::to_owned),
+        ));
+        shell.poll(timeline);
+        server.session.set_kubeconfig(shell.kubeconfig(), timeline.run());
+        self.namespace = namespace;
+    }
+}
