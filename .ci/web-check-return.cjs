@@ -30,7 +30,7 @@ async function enter(page, line, output) {
   await shows(page, "#rows", output);
 }
 
-/** The address follows half a second after the last frame. @param {Tab} page */
+/** Returns the digest and the time. The address follows half a second after the last frame. @param {Tab} page */
 async function rest(page) {
   await isLive(page);
   await page.waitForTimeout(1500);
@@ -88,15 +88,14 @@ const DASHBOARD = {
 
   async "16 a remedy's fork comes back beside its original"(profile) {
     const page = await openDashboard(profile, "scenario=node-failure&at=130s");
-    await page.locator("#rows span", { hasText: "database" }).first().click();
     await page.click("#why");
-    await shows(page, "#rows", /would have helped|Remedies/i);
+    await shows(page, "#rows", "open the selected remedy");
     await page.keyboard.press("c");
-    await shows(page, "#rows", "original");
+    await shows(page, "#rows", /original +branch 2/);
     const before = await rest(page);
     await reload(page);
     assert.deepEqual(await rest(page), before);
-    await shows(page, "#rows", "original");
+    await shows(page, "#rows", /original +branch 2/);
     await page.focus("#screen");
     await page.keyboard.type(":save\n");
     await page.waitForTimeout(500);
@@ -108,9 +107,9 @@ const DASHBOARD = {
     await rest(page);
     await page.click("#kubectl");
     await enter(page, "kubectl create configmap mine", "created");
-    const [, digest] = await rest(page);
+    const [digest] = await rest(page);
     await changeLanguage(page);
-    assert.equal((await rest(page))[1], digest);
+    assert.equal((await rest(page))[0], digest);
     const address = page.url().replace(profile.site, "en/");
     await profile.empty();
     await shows(await profile.open(address), "#messages", "not stored in this browser");
@@ -131,7 +130,7 @@ const DASHBOARD = {
 const READING = {
   async "22 on a phone, a result closes the list, and the front page has the search"(profile) {
     const page = await profile.open("en/01-orkestra-sefi.html", PHONE);
-    await search(page, "conductor");
+    await search(page, "nobody brought back");
     await page.locator('#sonuclar a[href*="01-orkestra"]').click();
     await page.locator("#sonuclar").waitFor({ state: "hidden" });
     await search(await profile.open("en/index.html", PHONE), "conductor");

@@ -96,6 +96,7 @@ const LOST_WORK = {
     const [first, second] = [await profile.open("en/workbench.html"), await profile.open("en/workbench.html")];
     await shell(first, "true");
     await shell(second, "kubectl create configmap second");
+    await second.close();
     await shell(first, "kubectl get pods");
     await first.reload();
     assert.match(await shell(first, LIST), /configmap\/second/);
