@@ -95,9 +95,9 @@ impl Exercise {
     pub fn option_key<'e>(&'e self, word: &'e str) -> &'e str {
         let [turkish, english] =
             [Lang::Tr, Lang::En].map(|lang| AnswerText::YesOrNo.text(lang).split(" · "));
-        let translated = self.other_words.iter().map(|(other, own)| match self.lang {
-            Lang::Tr => (own.as_str(), other.as_str()),
-            Lang::En => (other.as_str(), own.as_str()),
+        let translated = self.other_words.iter().map(|(other, shown)| match self.lang {
+            Lang::Tr => (shown.as_str(), other.as_str()),
+            Lang::En => (other.as_str(), shown.as_str()),
         });
         let found = translated.chain(turkish.zip(english)).find(|(_, english)| *english == word);
         found.map_or(word, |(turkish, _)| turkish)

@@ -182,6 +182,8 @@ pub(super) struct Replays<'r> {
     /// `None` stands for a selection that cannot be replayed.
     known: OrderedMap<Selection, Option<Replay>>,
     pub(super) count: usize,
+    /// The parts that make no difference to a replay. Selections that differ only in them share one.
+    omitted: Selection,
     /// The number of causes whose repairs can be selected separately. It is 0 if there is only one, or if
     /// the attempt passes.
     separate_repairs: usize,
@@ -193,6 +195,7 @@ impl<'r> Replays<'r> {
     /// Errors: the whole journal cannot be replayed.
     pub(super) fn new(
         count: usize,
+        omitted: Selection,
         separate_repairs: usize,
         replay: &'r dyn Fn(Selection) -> Result<Replay, String>,
     ) -> Result<Self, String> {
@@ -202,6 +205,7 @@ impl<'r> Replays<'r> {
             replay,
             known: OrderedMap::from([(all, Some(whole.clone()))]),
             count,
+            omitted,
             separate_repairs: if whole.is_solved() { 0 } else { separate_repairs },
             all,
             whole,
@@ -216,7 +220,7 @@ impl<'r> Replays<'r> {
     }
 
     pub(super) fn get(&mut self, selection: Selection) -> Option<Replay> {
-        let replay = self.replay;
+        let (replay, selection) = (self.replay, selection | self.omitted);
         self.known.entry(selection).or_insert_with(|| replay(selection).ok()).clone()
     }
 

@@ -11,8 +11,6 @@ mod outage;
 mod report;
 mod work;
 
-use std::cell::RefCell;
-
 use crate::assets::ron_loader::render_load_errors;
 use crate::exercises::exercise_files::load_graded_files;
 use crate::exercises::exercise_revision::workspace_path;
@@ -34,7 +32,7 @@ use crate::solution_rules::remarks::find_refused_workloads;
 use crate::solution_rules::void_safeguards::find_void_safeguards;
 
 pub use applied_changes::whole_commands;
-use commands::Journal;
+use commands::{Journal, JournalCommand};
 use effects::{Reason, Replay, Replays, Selection};
 pub(crate) use outage::find_own_outage;
 pub use report::{Effect, ReviewText};
@@ -260,9 +258,8 @@ struct Attempt<'a> {
     period: (SimTime, SimTime),
     /// Whether the requests to applications are left out, because the attempt has the same result without them.
     omits_requests: bool,
-    /// The replays so far, by their repair and their omitted steps. Selections that differ only in commands whose
-    /// steps are left out anyway share one.
-    replays: RefCell<OrderedMap<(usize, Vec<usize>), Replay>>,
+    /// The replay of the whole journal, if it is known already.
+    whole: Option<Replay>,
 }
 
 impl<'a> Attempt<'a> {
@@ -284,9 +281,9 @@ impl<'a> Attempt<'a> {
         let repaired =
             repairs.iter().map(|script| load_plan(exercise, format!("{text}\n{script}")));
         let plans = [Ok(plan)].into_iter().chain(repaired).collect();
-        let (period, replays) = ((incident.start_time(), end), RefCell::default());
+        let period = (incident.start_time(), end);
         let mut attempt =
-            Attempt { exercise, journal, size, plans, period, omits_requests: false, replays };
+            Attempt { exercise, journal, size, plans, period, omits_requests: false, whole: None };
         attempt.try_omitting_requests()?;
         Ok(Some(attempt))
     }
@@ -298,8 +295,25 @@ impl<'a> Attempt<'a> {
         let all = (1 << self.count()) - 1;
         let whole = self.replay(all)?;
         self.omits_requests = true;
-        self.omits_requests = self.replay(all)?.has_result_of(&whole);
+        let without = self.replay(all)?;
+        self.omits_requests = without.has_result_of(&whole);
+        self.whole = Some(if self.omits_requests { without } else { whole });
         Ok(())
+    }
+
+    /// The parts whose selection changes no replay, because all their steps are left out.
+    fn omitted_parts(&self) -> Selection {
+        let (true, Ok(plan)) = (self.omits_requests, &self.plans[0]) else { return 0 };
+        let steps = journal_steps(plan, self.period.0);
+        let is_omitted = |command: &JournalCommand| {
+            let indexes = steps.get(command.steps.clone()).unwrap_or_default();
+            indexes.iter().all(|index| is_application_request(&plan.steps[*index]))
+        };
+        let parts = self.journal.commands.chunks(self.size).enumerate();
+        parts
+            .filter(|(_, commands)| commands.iter().all(is_omitted))
+            .map(|(part, _)| 1 << part)
+            .sum()
     }
 
     fn count(&self) -> usize {
@@ -307,6 +321,11 @@ impl<'a> Attempt<'a> {
     }
 
     fn replay(&self, selection: Selection) -> Result<Replay, String> {
+        if let Some(whole) = &self.whole
+            && selection == (1 << self.count()) - 1
+        {
+            return Ok(whole.clone());
+        }
         let repair = (selection >> self.count()).checked_ilog2().map_or(0, |bit| bit as usize + 1);
         let plan = self.plans[repair].as_ref()?;
         let steps = journal_steps(plan, self.period.0);
@@ -316,17 +335,8 @@ impl<'a> Attempt<'a> {
         let mut omitted: Vec<usize> = omitted.flatten().copied().collect();
         if self.omits_requests {
             omitted.extend(application_requests(plan, self.period.0));
-            omitted.sort_unstable();
-            omitted.dedup();
         }
-
-        let key = (repair, omitted);
-        if let Some(known) = self.replays.borrow().get(&key) {
-            return Ok(known.clone());
-        }
-        let result = replay(self.exercise, &Variation::without(key.1.iter().copied()).apply(plan))?;
-        self.replays.borrow_mut().insert(key, result.clone());
-        Ok(result)
+        replay(self.exercise, &Variation::without(omitted).apply(plan))
     }
 }
 
@@ -340,7 +350,7 @@ pub(crate) fn blame_commands<'c>(
     let attempt = if failed.is_empty() { None } else { Attempt::new(exercise, text, &[])? };
     let Some(attempt) = attempt else { return Ok(Vec::new()) };
     let replay_selection = |selection| attempt.replay(selection);
-    let mut replays = Replays::new(attempt.count(), 0, &replay_selection)?;
+    let mut replays = Replays::new(attempt.count(), attempt.omitted_parts(), 0, &replay_selection)?;
     let mut blamed = Vec::new();
     for line in failed {
         let culprits = replays.find_mistakes(&line.name, 0, &mut OrderedMap::new());
@@ -368,7 +378,8 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
     let Attempt { ref journal, size, period, .. } = attempt;
     let (parts, replay_selection) =
         (journal.commands.chunks(size), |selection| attempt.replay(selection));
-    let mut replays = Replays::new(attempt.count(), separate.len(), &replay_selection)?;
+    let mut replays =
+        Replays::new(attempt.count(), attempt.omitted_parts(), separate.len(), &replay_selection)?;
     let is_solved = replays.whole.failed_checks.is_empty();
     let commands = parts.zip(replays.classify()).enumerate().map(|(part, (commands, finding))| {
         ReviewedCommand {
