@@ -271,7 +271,9 @@ fn saved_session_replays_and_resumes_without_what_was_rewound() {
     let dir = empty_folder("rewind");
     let script =
         "k create cm early > early\nsleep 10\nk create cm late > late\nrewind 5; sleep 10; ls";
-    let stderr = assert_prints("shell --save s.ron", script, &dir, "early\n");
+    let files = "early\ns-branch-1.ron\ns.ron\n";
+    let stderr = assert_prints("shell --save s.ron", script, &dir, files);
+    assert!(fs::read_to_string(dir.join("s-branch-1.ron")).unwrap().contains("late"));
     assert_replays(&stderr, "s.ron", &dir);
     assert_prints(
         "shell --resume s.ron",

@@ -95,7 +95,7 @@ fn failed_write_is_reported_and_repeated() {
     std::fs::write(dir.join("out"), "").unwrap();
     server.create_config_map("kept", "1");
     std::fs::remove_file(dir.join("out")).unwrap();
-    assert!(server.stop().contains("only in memory"));
+    assert!(server.stop().contains("for now the session is saved in"));
     assert!(std::fs::read_to_string(dir.join("out/s.ron")).unwrap().contains("kept"));
 }
 
