@@ -143,8 +143,10 @@ const READING = {
       const { append } = Element.prototype;
       Element.prototype.append = function (/** @type {(Node | string)[]} */ ...nodes) {
         if (!(nodes[0] instanceof HTMLScriptElement && nodes[0].src.endsWith("dizin.js")) || sessionStorage.failed) return append.apply(this, nodes);
-        sessionStorage.failed = true;
-        nodes[0].dispatchEvent(new Event("error"));
+        setTimeout(() => {
+          sessionStorage.failed = true;
+          /** @type {Node} */ (nodes[0]).dispatchEvent(new Event("error"));
+        });
       };
     });
     await page.goto(`${profile.site}en/index.html`);
@@ -152,9 +154,9 @@ const READING = {
     await page.waitForFunction(() => sessionStorage.failed);
     await search(page, "pod");
     assert.ok(parseInt(await page.innerText("#sonuclar > p")) > 8);
-    await search(page, "finalizer");
+    await search(page, "quorum");
     await follow(page, page.locator("#sonuclar li", { hasText: "Glossary" }));
-    assert.match(page.url(), /#.*finalizer/);
+    assert.match(page.url(), /#.*quorum/);
     await search(page, "nobody brought back");
     await follow(page, page.locator("#sonuclar li", { hasText: "nobody brought back" }));
   },
@@ -168,7 +170,7 @@ const READING = {
 
   async "on a phone, a table stays whole and Back closes the workbench"(profile) {
     const page = await profile.open("en/01-orkestra-sefi.html", PHONE);
-    await page.locator(".komutlar .bar button").first().click();
+    await page.locator(".komutlar .bar button:visible").first().click();
     await shell(page, "kubectl get pods -o wide");
     await page.locator("#shell.cut").waitFor();
     await page.goBack();

@@ -35,7 +35,7 @@ class Profile {
   /** Closes all tabs, and replaces the storage. @param {Record<string, string>} entries */
   async empty(entries = {}) {
     for (const page of this.context.pages()) await page.close();
-    const page = await this.open("favicon.svg");
+    const page = await this.open("blank.html");
     await page.evaluate((own) => {
       localStorage.clear();
       Object.assign(localStorage, own);

@@ -110,8 +110,9 @@ class Walk {
     await this.page.click("#reset");
     if (!isSandbox) await this.page.click("#notice .danger");
     await shows(this.page, "#notice", /started over|Baştan başladınız/);
-    if (this.random(2)) await this.reload();
-    await this.page.locator(isSandbox ? "#undo" : "#task > .actions button").filter({ hasText: /Undo|eri al/ }).click();
+    const isReloaded = this.random(2) === 0;
+    if (isReloaded) await this.reload();
+    await this.page.locator(!isReloaded ? "#notice button" : isSandbox ? "#undo" : "#task > .actions button").filter({ hasText: /Undo|eri al/ }).click();
     await this.page.locator("#task > .actions button", { hasText: /Undo|eri al/ }).waitFor({ state: "hidden" });
     await this.page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes("/undo/")));
   }

@@ -114,7 +114,7 @@ const LOST_WORK = {
 
     const chapter = await editChapterManifest(profile);
     await shell(chapter, "true");
-    await chapter.locator(".komutlar .bar button").first().click();
+    await chapter.locator(".komutlar .bar button:visible").first().click();
     await shell(chapter, "true");
     await chapter.click("#rewind");
     assert.match(await shell(chapter, "head -1 web.yaml"), /my-edit/);
@@ -267,7 +267,7 @@ const WRONG_STATE = {
 
   async "15 the place in a chapter survives the other language and Continue"(profile) {
     const page = await profile.open(CHAPTER);
-    const isAtQuiz = async () => assert.ok(Math.abs(Number((await page.locator("#sinama-1-3").boundingBox())?.y)) < 400, "the quiz is on the screen");
+    const isAtQuiz = () => page.waitForFunction(() => Math.abs(Number(document.querySelector("#sinama-1-3")?.getBoundingClientRect().top)) < 300);
     await page.locator("#sinama-1-3").evaluate((node) => node.scrollIntoView());
     await page.waitForFunction(() => localStorage.getItem("prova:file:.prova/dersler.ron"));
     await changeLanguage(page);
@@ -283,9 +283,9 @@ const WRONG_STATE = {
     await page.locator("#sekil-tour-node .watch").dblclick();
     await shows(page, "#sekil-tour-node .result", /n2/);
     assert.equal(await page.locator('#picture .lo[data-b="node:n2"]').count(), 1);
-    await page.locator("#breaks button", { hasText: "n1" }).dblclick({ delay: 100 });
+    await page.locator("#breaks button", { hasText: "n2" }).dblclick({ delay: 100 });
     await page.waitForTimeout(1000);
-    assert.equal(await page.locator('#picture .lo[data-b="node:n1"]').count(), 1);
+    assert.equal(await page.locator('#picture .lo[data-b="node:n2"]').count(), 0);
   },
 
   async "19 Start over draws no remark from prova grade, and is undone"(profile) {

@@ -28,6 +28,8 @@ const SOLUTION = fs.readFileSync(path.join(__dirname, "../scenarios/exercises", 
 
 const server = http.createServer((request, response) => {
   const name = decodeURIComponent(new URL(request.url, "http://site").pathname);
+  // A page of the site's origin that runs no script, from which a check can set the storage.
+  if (name === `${SUB_PATH}blank.html`) return response.writeHead(200, { "content-type": KINDS[".html"] }).end('<link rel="icon" href="favicon.svg">');
   const file = path.join(site, path.normalize(`/${name.slice(SUB_PATH.length)}`));
   if (!name.startsWith(SUB_PATH) || !fs.statSync(file, { throwIfNoEntry: false })?.isFile()) return response.writeHead(404).end();
   response.writeHead(200, { "content-type": KINDS[path.extname(file)] ?? "application/octet-stream" });

@@ -143,6 +143,7 @@
     element.append(...children);
     return element;
   };
+  document.head.append(make("link", { rel: "stylesheet", href: new URL("theme/search.css", kok) }));
   const close = () => yer.replaceChildren();
   /** Opens the folds around the found sentence, and scrolls to it. */
   const land = (address) => {
@@ -154,8 +155,8 @@
     const target = blocks.find((node) => quote && isBelow(node) && squeeze(node.textContent).includes(quote)) ?? section;
     if (!target) return;
     for (let fold = target.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-    document.querySelector(".hit")?.classList.remove("hit");
-    target.classList.add("hit");
+    document.querySelector(".found")?.classList.remove("found");
+    target.classList.add("found");
     (target.offsetParent ? target : section)?.scrollIntoView({ block: "center" });
   };
   const drawResult = (sayfa, sorgu) => {

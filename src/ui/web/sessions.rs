@@ -61,6 +61,8 @@ pub(crate) struct OpenSession {
     id: String,
     /// What was last stored, or found too large.
     state: Option<RunState>,
+    /// Whether it was stored during a seek, and so not with the position at which that ends.
+    was_seeking: bool,
     is_too_large: bool,
 }
 
@@ -107,7 +109,14 @@ impl BrowserHost {
         let name = self.store.unused_name(SESSION_STEM, ".ron");
         let id = fingerprint(&format!("{name} {}", self.unix_seconds));
         let run_number = self.app.run_number();
-        self.session = Some(OpenSession { run_number, name, id, state: None, is_too_large: false });
+        self.session = Some(OpenSession {
+            run_number,
+            name,
+            id,
+            state: None,
+            was_seeking: false,
+            is_too_large: false,
+        });
     }
 
     /// Stores the open run if it has changed, so that it survives a closed tab or a crash.
@@ -129,10 +138,11 @@ impl BrowserHost {
         {
             return;
         }
-        let Some(mut session) = self.session.take_if(|own| own.state.as_ref() != Some(&state))
-        else {
-            return;
+        let is_seeking = self.app.is_chasing();
+        let is_due = |own: &mut OpenSession| {
+            own.state.as_ref() != Some(&state) || own.was_seeking && !is_seeking
         };
+        let Some(mut session) = self.session.take_if(is_due) else { return };
         self.unstored = None;
         match self.session_text(&session) {
             Some(text) if text.len() <= STORED_BYTES_MAX => {
@@ -151,7 +161,7 @@ impl BrowserHost {
             }
             None => {}
         }
-        self.session = Some(OpenSession { state: Some(state), ..session });
+        self.session = Some(OpenSession { state: Some(state), was_seeking: is_seeking, ..session });
     }
 
     fn session_text(&self, session: &OpenSession) -> Option<String> {
@@ -245,13 +255,14 @@ impl BrowserHost {
         } else {
             (&index.at, index.step)
         };
-        if let Some(at) = at.as_deref().and_then(link::parse_time).or(last_step) {
-            self.app.seek(at, step);
-        }
         if let Some(view) = address.view.as_ref().or(index.view.as_ref()) {
             self.show_view(view)?;
         }
         self.app.restore_comparison(index.selection);
+        // This comes last, because opening a comparison ends a seek.
+        if let Some(at) = at.as_deref().and_then(link::parse_time).or(last_step) {
+            self.app.seek(at, step);
+        }
 
         // A kept version stays as it is, and goes on as a new session.
         let (name, id) = match kept_version_of(&name) {
@@ -259,7 +270,14 @@ impl BrowserHost {
             None => (name, index.id.clone()),
         };
         let (run_number, state) = (self.app.run_number(), self.run_state());
-        self.session = Some(OpenSession { run_number, name, id, state, is_too_large: false });
+        self.session = Some(OpenSession {
+            run_number,
+            name,
+            id,
+            state,
+            was_seeking: false,
+            is_too_large: false,
+        });
         Ok(())
     }
 

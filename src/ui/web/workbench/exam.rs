@@ -112,9 +112,12 @@ impl Workbench {
         (seconds > 0).then(|| seconds.saturating_mul(1_000))
     }
 
-    /// A part other than the open one that has commands, but no known result.
+    /// A part other than the open one that has commands, but no known result. It waits for a running command.
     pub(super) fn next_unchecked_part(&self) -> Option<usize> {
         let OpenExam { file, part: open, .. } = self.open.exam.as_ref()?;
+        if !self.host.app.is_shell_idle() || self.host.grader.is_awaited() {
+            return None;
+        }
         let mut parts = (0..file.code().part_count()).filter(|part| part != open);
         parts.find(|part| {
             file.is_attempted(*part) && !self.part_results.contains_key(&part_key(file, *part))

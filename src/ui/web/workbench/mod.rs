@@ -255,8 +255,8 @@ impl Workbench {
     fn tick_or_check_answers(&mut self, millis: u64) {
         if self.wake_millis().is_none() {
             self.host.advance_answer_check();
-            self.check_next_part();
         }
+        self.check_next_part();
         self.tick(millis);
     }
 

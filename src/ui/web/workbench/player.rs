@@ -85,6 +85,7 @@ impl Workbench {
         let app = &self.host.app;
         if app.is_chasing()
             || self.open.is_stale
+            || self.next_unchecked_part().is_some()
             || self.is_fork_behind()
             || app.is_prompt_busy()
             || self.host.grader.is_awaited_or_reviewing()

@@ -44,9 +44,8 @@ impl Workbench {
             parts.push(("selection", json!(self.selection_view())));
         }
         self.events.extend(self.host.outputs.drain(..).map(|output| json!(output)));
-        let has_idle_work = self.host.app.is_replaying()
-            || self.host.next_unchecked_answer().is_some()
-            || self.next_unchecked_part().is_some();
+        let has_idle_work =
+            self.host.app.is_replaying() || self.host.next_unchecked_answer().is_some();
         let mut response = json!({
             "writes": self.host.store.take_writes(),
             "events": std::mem::take(&mut self.events),

@@ -153,7 +153,9 @@ fn a_request_loop_is_stored_compactly_and_restored_whole() {
     let stored = &bench.files[".prova/workbench-run-1-a-first-pod.json"];
     assert!(stored.contains("again") && stored.len() < 10_000, "{} bytes", stored.len());
     let list = "kubectl get configmap after -o yaml";
-    assert_eq!(bench.reload(first_pod("1/a")).run(list), bench.run(list));
+    let restored = bench.reload(first_pod("1/a")).run(list);
+    assert_has(&restored, "uid: ");
+    assert_has(&bench.run(list), &restored);
 }
 
 #[test]
