@@ -39,6 +39,29 @@ fn a_table_of_codes_that_is_not_utf8_is_neither_used_nor_overwritten() {
 }
 
 #[test]
+fn a_workbook_is_not_overwritten_and_gets_no_advice_on_encodings() {
+    let dir = test_dir("encodings-workbook-out");
+    write_file(&dir, "a.csv", "Can\n");
+    std::fs::write(dir.join("a.xlsx"), b"PK\x03\x04\x14\0\xfe").unwrap();
+    let (exit, printed) = run_prova("exam a.csv --secret plum --lang en --out a.xlsx", &[], &dir);
+    assert!(exit == 6 && printed.contains("not the kind of file"), "{printed}");
+}
+
+#[test]
+fn looking_at_an_incident_keeps_a_journal_with_invalid_bytes() {
+    let dir = test_dir("encodings-journal");
+    assert_eq!(run_prova("learn 03-x -- create configmap note", &[], &dir).0, 0);
+    let mut folders = std::fs::read_dir(dir.join("alistirmalar")).unwrap();
+    let journal = folders.next().unwrap().unwrap().path().join("journal.txt");
+    let saved = [b"# \xf6dev\n".to_vec(), std::fs::read(&journal).unwrap()].concat();
+    std::fs::write(&journal, &saved).unwrap();
+
+    let (exit, printed) = run_prova("learn 03-x --lang en -- get configmap note", &[], &dir);
+    assert!(exit == 0 && printed.contains("P0008"), "{printed}");
+    assert_eq!(std::fs::read(&journal).unwrap(), saved);
+}
+
+#[test]
 fn an_answer_with_invalid_bytes_passes_or_is_not_graded() {
     const ID: &str = "05-b-olay-kayboldu";
     let dir = test_dir("encodings-answer");

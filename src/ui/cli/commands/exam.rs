@@ -8,7 +8,7 @@ mod ods_scan;
 mod session;
 pub(super) mod storage;
 mod student;
-mod workbook;
+pub(super) mod workbook;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

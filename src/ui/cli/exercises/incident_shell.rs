@@ -63,8 +63,13 @@ impl ExerciseCluster {
         let (lang, disk) = (screen.lang, InputSources::new(screen.lang));
         // Read the journal first, so that `record` detects a change made before it is replayed.
         let journal = exercise.learner_text(&disk);
-        let loaded =
-            load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
+        let file = exercise.desk_file();
+        if let Ok(decoded) = read_text_file::read_decoded(locate(&file))
+            && let Some(warning) = decoded.warning(&file, lang)
+        {
+            screen.error(&warning);
+        }
+        let loaded = load_submission(exercise, &file, &WorkspaceSources { disk: &disk });
         let plan = match &loaded.value {
             Some(Submission::Scenario(scenario)) => &scenario.0,
             Some(Submission::Answers(_)) => {
@@ -208,14 +213,18 @@ impl ExerciseCluster {
 /// `text` under another name and returns that name.
 fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Option<String>> {
     let _lock = atomic_write::acquire_state_dir_lock()?;
-    let current = match read_text_file::read(locate(file)) {
-        Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
-        result => result?,
+    let (current, has_invalid_bytes) = match read_text_file::read_decoded(locate(file)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => (String::new(), false),
+        result => result.map(|decoded| (decoded.text, decoded.has_invalid_bytes))?,
     };
     // Ignore the recorded time when comparing journals. Read-only commands advance it too, so no work is
     // lost if it is overwritten.
     let is_unchanged =
         |text: &str| strip_trailing_clock_line(text) == strip_trailing_clock_line(expected);
+    // Writing would replace the unreadable letters for good, which a look at the cluster must not do.
+    if has_invalid_bytes && is_unchanged(text) {
+        return Ok(None);
+    }
     if is_unchanged(&current) {
         return learner_workspace::write_file(file, text).map(|()| None);
     }

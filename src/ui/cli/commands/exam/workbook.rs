@@ -74,7 +74,7 @@ struct SheetCells {
 }
 
 /// Whether the bytes begin like a zip file, which both formats are.
-pub(super) fn is_workbook(bytes: &[u8]) -> bool {
+pub(crate) fn is_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04")
 }
 
