@@ -8,8 +8,7 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest};
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::scenario::text_encoding::decode;
-use crate::simulation_texts::diagnostics::input::InputLimitMessage;
-use crate::simulation_texts::{Key as _, Lang};
+use crate::simulation_texts::Lang;
 
 use super::api_clients::{ClientOutput, OpenClientRequests};
 use super::run::Run;
@@ -221,14 +220,11 @@ impl KubectlSession {
         let mut texts = Vec::new();
         for (name, bytes) in files {
             let decoded = decode(bytes);
-            if let Some(warning) = decoded.warning(&name, self.lang)
-                && !decoded.text.contains('\0')
-            {
+            if let Some(error) = decoded.zero_byte_error(self.lang) {
+                return Err(format!("error parsing {name}: {error}"));
+            }
+            if let Some(warning) = decoded.warning(&name, self.lang) {
                 self.stderr += &["[prova] ", &warning, "\n"].concat();
-            } else if let Some(line) = decoded.unreadable_line() {
-                let reason =
-                    InputLimitMessage::NotUtf8.fill(self.lang, &[("line", line.to_string())]);
-                return Err(format!("error parsing {name}: {reason}"));
             }
             texts.push((name, decoded.text.into_bytes()));
         }

@@ -53,6 +53,16 @@ impl DecodedFile {
         unreadable_line(&self.text, self.has_invalid_bytes)
     }
 
+    /// The error P0009 as one line with its advice, if the text has a NUL.
+    pub fn zero_byte_error(&self, lang: Lang) -> Option<String> {
+        let at = self.text.find('\0')?;
+        let mut files = SourceFiles::new();
+        let location =
+            SourceLocation { file: files.add("", &self.text[..at]), span: Span::new(at, at) };
+        let error = Diagnostic::error(&input::ZERO_BYTE, location);
+        Some(format!("{}; {}", render_single_line(&error, &files, lang), error.help_text(lang)?))
+    }
+
     /// The warning P0008 as one line, if bytes were replaced.
     pub fn warning(&self, name: &str, lang: Lang) -> Option<String> {
         self.has_invalid_bytes.then(|| render_invalid_bytes_warning(name, &self.text, lang))
@@ -119,6 +129,16 @@ mod tests {
         for bytes in [utf16("a\n", u16::to_le_bytes), utf32] {
             assert_eq!(decode(bytes).unreadable_line(), Some(1));
         }
+    }
+
+    #[test]
+    fn a_zero_byte_is_reported_with_its_place_and_advice() {
+        let error = decode("a\nbc\0".into()).zero_byte_error(Lang::En).expect("an error");
+        assert!(
+            error.starts_with("2:3: there is a zero byte") && error.ends_with("as UTF-8"),
+            "{error}"
+        );
+        assert_eq!(decode("a".into()).zero_byte_error(Lang::En), None);
     }
 
     #[test]

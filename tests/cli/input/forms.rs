@@ -34,6 +34,7 @@ fn invalid_bytes_get_a_warning_and_a_nul_is_refused() {
     let (exit, printed) =
         check(&[CONFIG_MAP.as_bytes(), &encode_utf16(WEB, u16::to_le_bytes)].concat());
     assert!(exit == 3 && printed.contains("P0009") && printed.contains("a.yaml:4:2"), "{printed}");
+    assert!(printed.contains("4 | a"), "{printed}");
 }
 
 #[test]

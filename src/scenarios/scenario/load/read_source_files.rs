@@ -57,13 +57,20 @@ impl ScenarioLoader<'_> {
         self.is_within_limits(name, text)
     }
 
-    /// Whether a file has no NUL. Otherwise reports its position, without quoting the file.
+    /// Whether a file has no NUL. Otherwise reports its position, and quotes only a manifest or a scenario.
     pub(super) fn is_text(&mut self, name: &str, text: &str) -> bool {
         let Some(at) = text.find('\0') else { return true };
-        let blank: String =
-            text[..at].chars().map(|ch| if ch == '\n' { ch } else { ' ' }).collect();
-        let span = Span::new(blank.len(), blank.len());
-        let location = SourceLocation { file: self.files.add(name, blank), span };
+        let (shown, at) =
+            if load::looks_like_scenario(text) || text_prescan::looks_like_manifest(text) {
+                (text.to_owned(), at)
+            } else {
+                let blank: String =
+                    text[..at].chars().map(|ch| if ch == '\n' { ch } else { ' ' }).collect();
+                let at = blank.len();
+                (blank, at)
+            };
+        let location =
+            SourceLocation { file: self.files.add(name, shown), span: Span::new(at, at) };
         self.diagnostics.push(Diagnostic::error(&input::ZERO_BYTE, location));
         false
     }

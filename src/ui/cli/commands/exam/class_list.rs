@@ -282,8 +282,8 @@ pub(super) fn parse_class_list(
 /// and so put each row into one cell. A quoted name such as `"Demir, Ada"` stays one cell.
 fn unquote_whole_rows(text: &str) -> String {
     let unquote = |line: &str| {
-        let line =
-            line.trim_start_matches('\u{feff}').trim_end_matches([',', ';', '\t', ' ', '\r', '\n']);
+        let line = crate::scenario::text_encoding::without_mark(line)
+            .trim_end_matches([',', ';', '\t', ' ', '\r', '\n']);
         let row = line.strip_prefix('"')?.strip_suffix('"')?;
         (!row.replace("\"\"", "").contains('"')).then(|| row.replace("\"\"", "\""))
     };
