@@ -38,11 +38,14 @@ pub mod scenario {
     pub use prova_scenario::plan::Plan;
     pub use prova_scenario::render_diagnostics::render_diagnostic;
     pub use prova_simulation_texts::Lang;
+    pub use prova_simulation_texts::diagnostics::CodeText;
 
     pub mod source {
         //! The texts that [`load`](super::load) reads.
 
-        pub use prova_scenario::source::{InMemorySources, ReadError, SourceFiles, Sources};
+        pub use prova_scenario::source::{
+            InMemorySources, ReadError, SourceFiles, SourceLocation, Sources,
+        };
     }
 }
 

@@ -220,7 +220,7 @@ fn record_history(seed: u64) -> LeafHistory {
     let mut history = LeafHistory::new();
     loop {
         let observation = run.seen().expect("the run is observed");
-        let truth = |expectation: &Expectation| matches!(expectation, Expectation::Eventually(eventually) if holds(&eventually.that, observation).0);
+        let truth = |expectation: &Expectation| matches!(expectation, Expectation::Eventually(eventually) if holds(&eventually.that, observation));
         let leaves: Vec<bool> =
             plan.expect.iter().map(|expectation| truth(&expectation.value)).collect();
         if history.last().is_none_or(|(_, last)| *last != leaves) {

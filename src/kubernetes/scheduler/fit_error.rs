@@ -69,7 +69,7 @@ impl FilterReason {
             FilterReason::Plain(text) => vec![(*text).to_owned()],
             FilterReason::Several(texts) => texts.iter().map(|text| (*text).to_owned()).collect(),
             FilterReason::Text(text) => vec![text.to_string()],
-            // Some versions leave the taint out of FailedScheduling: see `Algorithm::diagnose_failure`.
+            // Some versions leave the taint out of FailedScheduling: see `SchedulingAlgorithm::diagnose_failure`.
             FilterReason::Untolerated { key, value } => {
                 vec![format!("node(s) had untolerated taint {{{key}: {value}}}")]
             }

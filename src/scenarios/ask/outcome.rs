@@ -427,7 +427,7 @@ pub(super) fn with_pending_pods_check(
         is_new(pod) && shortage::is_pinned_to_existing_node(pod, trial.committed_state())
     };
     let is_affected = is_affected && !pods.iter().any(|pod| is_pinned(pod));
-    let is_met = |parsed: Predicate| holds(&parsed, trial.observation()).0;
+    let is_met = |parsed: Predicate| holds(&parsed, trial.observation());
     if !is_affected || parse_predicate(&condition, Lang::En).is_ok_and(is_met) {
         return condition;
     }

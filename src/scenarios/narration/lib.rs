@@ -15,7 +15,6 @@
 //! | `autoscaling` | the calculations of a HorizontalPodAutoscaler, and the load behind them |
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
-//! | `unfinished_drains` | pending and failed drains |
 //! | `written_data` | the names of the pods that wrote files |
 //! | `story` | a run as a chronological summary |
 //! | `explanation` | the diagnosis, the waits and the causal chain |
@@ -57,7 +56,6 @@ pub mod request_network_path;
 mod severity_levels;
 pub mod shorten_messages;
 pub mod story;
-pub mod unfinished_drains;
 pub mod verdict;
 pub mod written_data;
 

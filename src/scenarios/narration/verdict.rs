@@ -69,7 +69,7 @@ fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
         (0..report.outcomes.len()).filter(|number| verdict.expectation(*number) == status).count()
     });
     let all = report.outcomes.len() + unnamed;
-    let by_hand = run.plan().manual_deployment.is_some();
+    let is_manual = run.plan().manual_deployment.is_some();
     if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
         return format!(
             "{}: {}",
@@ -97,7 +97,7 @@ fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
         VerdictStatus::Inconclusive => (VerdictText::Untold, verdict.caveats().count()),
         VerdictStatus::Passed if all > 0 => (VerdictText::Passed, 0),
         VerdictStatus::Passed => {
-            (if by_hand { VerdictText::NothingByHand } else { VerdictText::Nothing }, 0)
+            (if is_manual { VerdictText::NothingByHand } else { VerdictText::Nothing }, 0)
         }
         VerdictStatus::Failed if open > 0 => (VerdictText::FailedAndOpen, open),
         VerdictStatus::Failed if !report.outcomes.is_empty() => (VerdictText::Failed, 0),
@@ -105,7 +105,7 @@ fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
             // A client is not an object.
             let has_client =
                 verdict.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Host(_)));
-            (if by_hand || has_client { VerdictText::DownByHand } else { VerdictText::Down }, 0)
+            (if is_manual || has_client { VerdictText::DownByHand } else { VerdictText::Down }, 0)
         }
         _ => (VerdictText::Untold, 0),
     };

@@ -140,12 +140,15 @@ const MAX_VOTES: usize = 4_096;
 #[derive(Clone, Debug)]
 pub struct Observation {
     /// The names and roles of the actors.
+    #[doc(hidden)]
     pub directory: Directory,
     /// All objects at the last committed revision.
     pub model: CommittedState,
     /// etcd's key counts by prefix, if enabled.
+    #[doc(hidden)]
     pub folders: Option<PrefixCounts>,
     /// Notable facts and their causes.
+    #[doc(hidden)]
     pub facts: FactStore,
     /// The reasons that components gave for their decisions.
     #[doc(hidden)]
@@ -157,25 +160,34 @@ pub struct Observation {
     /// Counters and latencies.
     pub metrics: Metrics,
     /// Manual commands and downtime.
+    #[doc(hidden)]
     pub upkeep: OperatingCostTracker,
     /// Requests per second.
+    #[doc(hidden)]
     pub request_rate: RequestsPerSecond,
     /// The network paths of requests.
+    #[doc(hidden)]
     pub request_paths: RequestPaths,
     /// The invariant checks and their violations.
+    #[doc(hidden)]
     pub invariants: Invariants,
     /// The most recent messages and API calls.
+    #[doc(hidden)]
     pub message_log: MessageLog,
     /// The steps of the latest elections.
     #[doc(hidden)]
     pub elections: ElectionLog,
     /// The files written by containers.
+    #[doc(hidden)]
     pub disks: WrittenFileStore,
     /// The finished commands and their results.
+    #[doc(hidden)]
     pub answers: ChunkedList<(Str, Result<Str, Str>)>,
     /// The `etcdctl` operations and their results.
+    #[doc(hidden)]
     pub history: EtcdctlHistory,
     /// The timestamped audit events of all API servers.
+    #[doc(hidden)]
     pub audit_log: ChunkedList<(SimTime, Arc<AuditEvent>)>,
     /// The number of notes that may have changed a predicate's result.
     changes: u64,

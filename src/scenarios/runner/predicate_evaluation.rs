@@ -52,16 +52,11 @@ impl Evaluation {
     const fn missing() -> Evaluation {
         Evaluation::new(false, ObservedValue::Missing)
     }
-
-    /// The form in which the public functions return a result.
-    fn into_text(self) -> (bool, String) {
-        (self.holds, self.observed.to_string())
-    }
 }
 
-/// Returns whether `predicate` holds, with a short description of the observed value.
-pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String) {
-    evaluate_predicate(predicate, observation).into_text()
+/// Returns whether `predicate` holds in the current state.
+pub fn holds(predicate: &Predicate, observation: &Observation) -> bool {
+    evaluate_predicate(predicate, observation).holds
 }
 
 /// Evaluates `predicate` against the current state.

@@ -452,6 +452,7 @@ impl Run {
     }
 
     /// Records a no-op intervention, to test that it changes the digest.
+    #[doc(hidden)]
     pub fn disturb(&mut self) {
         self.final_report.take();
         self.sim.intervene(Slot::OUTSIDE, intervention::NO_OP);

@@ -166,7 +166,7 @@ pub struct PlannedStep {
 impl PlannedStep {
     /// Whether the step targets machines or the network instead of API objects.
     pub fn strikes(&self) -> bool {
-        !self.action.value.is_of_objects()
+        !self.action.value.needs_objects()
     }
 }
 

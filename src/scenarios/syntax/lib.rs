@@ -1,7 +1,5 @@
 //! Parsers for RON, YAML and JSON, their common syntax tree, and diagnostics with source spans.
 //!
-//! The library exposes these modules under `prova::scenario`.
-//!
 //! | File | Contents |
 //! |---|---|
 //! | `ron` `yaml` | the parsers |

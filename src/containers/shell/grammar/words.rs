@@ -66,18 +66,18 @@ impl<'a> Parser<'a> {
     /// Reads up to one of `ends` or the end of the text.
     pub(super) fn word(&mut self, ends: &str, quoting: Quoting) -> Parsed<Word> {
         let mut word = Word::default();
-        let expects_health = quoting == Quoting::None;
+        let is_bare = quoting == Quoting::None;
         while let Some(ch) = self.next_if(|ch| !ends.contains(ch)) {
             let start = self.rest;
             let part = match ch {
                 '\\' if self.strip("\n") => continue,
                 '\\' => {
                     let special = if quoting == Quoting::Double { "$`\\\"" } else { "$`\\" };
-                    let escaped = self
-                        .next_if(|ch| expects_health || special.contains(ch) || ends.contains(ch));
+                    let escaped =
+                        self.next_if(|ch| is_bare || special.contains(ch) || ends.contains(ch));
                     escaped.map(|ch| Part::Quoted(Word::literal(&ch.to_string())))
                 }
-                '\'' if expects_health => {
+                '\'' if is_bare => {
                     let text = self.take_while(|ch| ch != '\'');
                     self.mark_repetition(start, "quoted");
                     self.close("'")?;

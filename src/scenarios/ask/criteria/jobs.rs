@@ -87,7 +87,7 @@ fn assess_last_attempt(
         let killed =
             parse_predicate(&format!("event(reason: \"Killing\", about: {name})"), lang).ok()?;
         let is_stopped = trial.watch.dead_nodes.contains(&pod.spec.node_name)
-            || holds(&killed, trial.observation()).0;
+            || holds(&killed, trial.observation());
         is_stopped.then(|| format!("ready({name})"))
     })?;
     let cause = localize!(lang, FindingText::NoRetryLeft, reason = FAILURE_REASONS[0]);
@@ -109,7 +109,7 @@ fn assess_job(
              condition(of: {job}, kind: \"FailureTarget\", is: True, reason: \"{reason}\")]))"
         );
         if parse_predicate(&condition, lang)
-            .is_ok_and(|parsed| !holds(&parsed, trial.observation()).0)
+            .is_ok_and(|parsed| !holds(&parsed, trial.observation()))
         {
             let cause = localize!(lang, FindingText::NoRetryLeft, reason = reason);
             return Some(DamagedJob { workload, state: WorkloadImpact::Failed, cause, condition });

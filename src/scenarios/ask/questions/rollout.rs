@@ -159,7 +159,7 @@ impl RolloutExperiment {
         let before = request_counts(trial);
         trial.run_until_done_or_idle((quiet, MAX_WAIT), &mut |trial| {
             let is_finished =
-                is_done.as_ref().is_some_and(|predicate| holds(predicate, trial.observation()).0);
+                is_done.as_ref().is_some_and(|predicate| holds(predicate, trial.observation()));
             observed.finished = observed.finished.or(Some(trial.now())).filter(|_| is_finished);
             if request_counts(trial).1 > before.1 {
                 observed.first_loss.get_or_insert(trial.now());

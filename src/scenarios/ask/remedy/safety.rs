@@ -41,8 +41,8 @@ pub(crate) fn propose_redundancy(
     model: &CommittedState,
 ) -> Option<ProposedRemedy> {
     if workload.class != WorkloadClass::Replicated {
-        let expects_health = workload.class == WorkloadClass::Bare;
-        return expects_health.then(|| advise(AdviceText::AddController, workload.name()));
+        let is_bare = workload.class == WorkloadClass::Bare;
+        return is_bare.then(|| advise(AdviceText::AddController, workload.name()));
     }
     if workload.desired == 1 {
         return propose_scaling(workload, 2, model);

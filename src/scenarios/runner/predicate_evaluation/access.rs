@@ -27,7 +27,8 @@ fn resolve<'a>(resource: &'a str, model: &'a CommittedState) -> ResolvedTarget<'
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
 pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
-    evaluate_access(spec, model).into_text()
+    let evaluation = evaluate_access(spec, model);
+    (evaluation.holds, evaluation.observed.to_string())
 }
 
 pub(super) fn evaluate_access(spec: &AccessCheck, model: &CommittedState) -> Evaluation {

@@ -55,7 +55,7 @@ pub(crate) fn check_scenario(
         if let Action::Resize(resize) = &step.action.value {
             check.check_resize_amounts(resize);
         }
-        if SimTime::ZERO + step.at.value.0 < APPLY_AT && step.action.value.is_of_objects() {
+        if SimTime::ZERO + step.at.value.0 < APPLY_AT && step.action.value.needs_objects() {
             let early =
                 Diagnostic::warning(&contradictions::STEP_TOO_EARLY, check.location(step.at.span));
             let begun = Duration(APPLY_AT.since(SimTime::ZERO));

@@ -91,7 +91,7 @@ impl ScenarioChecker<'_> {
     }
 
     pub(super) fn check_etcd_only_step(&mut self, action: &Action, span: Span) {
-        let needs = action.is_of_objects() || KUBERNETES_STEPS.contains(&action.word());
+        let needs = action.needs_objects() || KUBERNETES_STEPS.contains(&action.word());
         if needs && self.inventory.is_etcd_only() {
             self.report_needs_kubernetes(action.word(), span);
         }

@@ -44,7 +44,7 @@ impl NameInventory {
         for object in Kind::ALL.into_iter().flat_map(|kind| now.cluster.stored(kind)) {
             world.add_object(&object);
         }
-        if !action.is_of_objects() {
+        if !action.needs_objects() {
             let machines: OrderedSet<String> =
                 now.cluster.node_names().map(ToString::to_string).collect();
             world.nodes = machines;

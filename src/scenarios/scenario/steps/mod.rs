@@ -114,7 +114,7 @@ macro_rules! actions {
             }
 
             /// Whether the action needs existing API objects.
-            pub(crate) fn is_of_objects(&self) -> bool {
+            pub(crate) fn needs_objects(&self) -> bool {
                 match self {
                     $(Action::$fault(_) => <$fault_type>::NEEDS_OBJECTS,)+
                     $(Action::$step(_) => <$step_type>::NEEDS_OBJECTS,)+

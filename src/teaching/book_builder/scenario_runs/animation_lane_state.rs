@@ -63,7 +63,7 @@ fn request_counts(run: &Run, source: &LaneSource) -> (u64, u64) {
 }
 
 pub(super) fn evaluate_predicate(predicate: &Predicate, run: &Run) -> bool {
-    run.seen().is_some_and(|observation| holds(predicate, observation).0)
+    run.seen().is_some_and(|observation| holds(predicate, observation))
 }
 
 /// Reads a lane's current state and updates its history.

@@ -17,7 +17,7 @@ use crate::cli::expectations;
 use crate::narration::explanation::{Causes, Problem, find_causes};
 use crate::narration::fact_sentence::object_name;
 use crate::narration::failure_cause::{describe_cause, nearest_cause};
-use crate::narration::{unfinished_drains, verdict as words};
+use crate::narration::verdict as words;
 
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::untested::FindingLocator;
@@ -200,7 +200,7 @@ fn drains_json(report: &RunReport) -> Value {
     let causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
     let drain = |cause: &VerdictCause| {
         let VerdictCause::Drain(drain) = cause else { return None };
-        let ended = matches!(drain.why, unfinished_drains::DrainStatus::Failed(_));
+        let ended = matches!(drain.why, crate::runner::DrainStatus::Failed(_));
         Some(json!({"node": drain.node.as_str(), "ended": ended, "seen": drain.text(Lang::En)}))
     };
     causes.chain(&report.verdict.remarks).filter_map(drain).collect()

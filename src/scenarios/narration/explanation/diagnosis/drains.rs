@@ -1,8 +1,8 @@
 //! Diagnoses drains, and the PodDisruptionBudgets that block them.
 
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
+use crate::runner::{DrainStatus, unfinished_drains};
 use crate::simulation_texts::diagnosis::NodeDiagnosis;
-use crate::unfinished_drains::{DrainStatus, unfinished_drains};
 use crate::wire::Note;
 
 use super::explainer::format_selector;

@@ -400,10 +400,10 @@ impl Explainer<'_> {
             remarks.push(self.remark(PodDiagnosis::ReadinessOnly, &[]));
         }
         remarks.extend(self.skipped_webhook(pod));
-        let drains = crate::unfinished_drains::unfinished_drains(self.observation);
+        let drains = crate::runner::unfinished_drains(self.observation);
         remarks.extend(drains.iter().filter(|drain| drain.node == pod.spec.node_name).find_map(
             |drain| {
-                let crate::unfinished_drains::DrainStatus::Held(budget) = &drain.why else {
+                let crate::runner::DrainStatus::Held(budget) = &drain.why else {
                     return None;
                 };
                 self.refused_eviction(pod, budget)

@@ -230,15 +230,15 @@ fn expected_stages(
 }
 
 fn stage_name(cx: &ViewContext<'_>, stage: ClientRequestStage, via_ingress: bool) -> &'static str {
-    let by_hand = cx.run.plan().manual_deployment.is_some();
+    let is_manual = cx.run.plan().manual_deployment.is_some();
     match stage {
-        ClientRequestStage::Name if by_hand => RequestPathText::Name.text(cx.lang),
+        ClientRequestStage::Name if is_manual => RequestPathText::Name.text(cx.lang),
         ClientRequestStage::Name => "DNS",
         ClientRequestStage::Entry => RequestPathText::Door.text(cx.lang),
         ClientRequestStage::Rule if via_ingress => RequestFlowText::Router.text(cx.lang),
         ClientRequestStage::Rule => RequestPathText::Rule.text(cx.lang),
         ClientRequestStage::Policy => RequestPathText::Policy.text(cx.lang),
-        ClientRequestStage::Pod if by_hand => RequestFlowText::Container.text(cx.lang),
+        ClientRequestStage::Pod if is_manual => RequestFlowText::Container.text(cx.lang),
         ClientRequestStage::Pod => RequestPathText::Pod.text(cx.lang),
     }
 }
