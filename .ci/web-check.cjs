@@ -169,7 +169,7 @@ const keepOwnFiles = async (page, base, step) => {
   await page.click("#files");
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.click("#import")]);
   await chooser.setFiles({ name: "work.zip", mimeType: "application/zip", buffer: Buffer.from(zipSync(entries, { level: 1 })) });
-  assert.match(await page.innerText("#messages p"), /dosya sayısı: 1/);
+  assert.match(await page.innerText("#messages [data-topic=import] p"), /dosya sayısı: 1/);
   step("found a typed manifest after a reload, and imported an archive with a large build folder");
 };
 

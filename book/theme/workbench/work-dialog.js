@@ -64,14 +64,14 @@ function drawRow(host, name, title, { close, refresh }) {
     write({ [name]: null });
     refresh();
   };
-  return make("li", {}, details,
+  return make("li", {}, details, make("span", "bar",
     open && action("{{Aç|Open}}", () => {
       close();
       open();
     }),
     originalOf(name) && action("{{Geri yükle|Restore}}", () => restoreVersion(host, name).then(refresh)),
     action("{{İndir|Download}}", () => download(shortName(originalOf(name) ?? name), name.startsWith(DRAFTS) ? readableText(name) : files.get(name) ?? "")),
-    !/^\.prova\/(ilerleme|dersler)\.ron$/.test(name) && action("{{Sil|Delete}}", remove));
+    !/^\.prova\/(ilerleme|dersler)\.ron$/.test(name) && action("{{Sil|Delete}}", remove)));
 }
 
 /** @param {Page.Host} host @param {Record<string, string>} titles @param {{ close(): void, refresh(): void }} dialog */

@@ -1,5 +1,6 @@
 // The last verdict of each task, which a reload shows at once while the engine grades the same answer again.
 import { send, state } from "../engine.js";
+import { toIdentity } from "./fields.js";
 import { checksum, recall, remember } from "../memory.js";
 import { files, namesIn, originalOf, writesOf } from "../workspace.js";
 
@@ -27,17 +28,22 @@ export function storedOutcome(id) {
   return last?.edition === EDITION ? last : null;
 }
 
+/** The answers of the last check by question, which the engine tells only once it has graded them. @param {string} id @returns {Record<string, Page.Answer | undefined>} */
+export const checkedAnswers = (id) => lastCheck(id)?.answers ?? {};
+
 /** @param {string} id */
 export const forgoStoredOutcome = (id) => void (settled = id);
 
 /** Stores a final verdict. If the engine has none for an answer that was checked, asks for it. @param {Workbench.Exercise} exercise */
-export function followVerdict({ id, verdict, debrief, changed }) {
+export function followVerdict({ id, verdict, debrief, changed, questions }) {
   if (settled !== id) settled = "";
   if (changed) {
     settled = id;
     remember(`verdict/${id}`, null);
   } else if (verdict && verdict.status !== "grading") {
     settled = id;
-    remember(`verdict/${id}`, { sum: answerSum(id), edition: EDITION, verdict, debrief });
+    const given = questions.some(({ error }) => error) ? [] : questions.filter(({ answer }) => answer);
+    const answers = Object.fromEntries(given.map((question) => [question.name, { value: toIdentity(question, question.answer) }]));
+    remember(`verdict/${id}`, { sum: answerSum(id), edition: EDITION, verdict, debrief, answers });
   } else if (!verdict && settled !== id && lastCheck(id)) send({ do: "show_verdict" });
 }

@@ -2,6 +2,7 @@
 import { find, make, prose, redraw } from "../dom.js";
 import { state } from "../engine.js";
 import { choiceField, fromIdentity, orderField, textField, toIdentity } from "./fields.js";
+import { checkedAnswers } from "./last-verdict.js";
 import { answerOf, keepAnswer } from "../memory.js";
 
 export const form = make("form", "questions");
@@ -33,7 +34,12 @@ function drawQuestion(id, question) {
 }
 
 /** @param {Page.Task} task */
-export function drawQuestions({ id, questions }) {
+export function drawQuestions({ id, questions: asked }) {
+  const checked = checkedAnswers(id);
+  const questions = asked.map((question) => {
+    const earlier = checked[question.name];
+    return { ...question, answer: question.answer || earlier && fromIdentity(question, earlier) || "" };
+  });
   if (questions.some(({ name }) => answerOf(`${id}/${name}`)?.value !== shown.get(name))) foreignChanges++;
   redraw(form, [id, questions, foreignChanges], () => {
     fields.clear();
