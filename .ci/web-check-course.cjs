@@ -298,7 +298,7 @@ async function repairIncident(page) {
 
 /** In the playground nothing breaks by itself. @param {Tab} page */
 async function usePlayground(page) {
-  await setSheet(page, true);
+  // On a phone the workbench opens by itself, so a click could close it again.
   await page.locator("#terminal .xterm").waitFor();
   await paste(page, "sleep 120; echo ready-nodes-$(kubectl get nodes | grep -cw Ready)-not-$(kubectl get nodes | grep -c NotReady)\n");
   await prints(page, /ready-nodes-[1-9]-not-0/);
