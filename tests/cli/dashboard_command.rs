@@ -191,7 +191,7 @@ fn session_opened_from_manifests_saves_as_a_valid_scenario() {
     let output = prova(&args, &dir, input);
     assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
     let saved = std::fs::read_to_string(dir.join("kendi/benim.ron")).expect("the scenario");
-    for expected in ["crash(node(\"n1\"))", "\"../k8s/web.yaml\"", "count: 2", "seed: 9"] {
+    for expected in ["crash(node(\"n1\"))", "nginx:1", "count: 2", "seed: 9"] {
         assert!(saved.contains(expected), "{expected}: {saved}");
     }
     let checked = prova(&["check", "kendi/benim.ron"], &dir, "");

@@ -21,8 +21,20 @@ crate::texts! {
             en: "This is a new cluster. To continue the earlier session: prova shell --resume {shell_file}",
         },
         NoSavedSession {
-            tr: "bu klasörde kaydedilmiş oturum yok; dosyayı belirtin: prova shell --resume oturum.ron",
-            en: "there is no saved session in this folder; name its file: prova shell --resume session.ron",
+            tr: "bu klasörde shell ya da serve ile kaydedilmiş oturum yok; dosyayı belirtin: prova shell --resume oturum.ron",
+            en: "there is no saved session of shell or serve in this folder; name its file: prova shell --resume session.ron",
+        },
+        DashboardSession {
+            tr: "Gösterge panelinin oturumunu sürdürmek için: prova dashboard {shell_file}",
+            en: "To continue the dashboard's session: prova dashboard {shell_file}",
+        },
+        BranchKept {
+            tr: "Geri alınan komutlar ve düzenlemeler kaydedildi; açmak için: prova shell --resume {shell_file}",
+            en: "The commands and edits that were undone are saved; to open them: prova shell --resume {shell_file}",
+        },
+        SavedStepsStay {
+            tr: "Açılan dosyadaki komutlar geri alınmaz: saat ilerleyince yeniden çalışırlar. İstemediklerinizi dosyadan silin.",
+            en: "The commands in the opened file are not undone: they run again as the clock advances. To drop one, delete its step from the file.",
         },
         NewerFilesKept {
             tr: "Zaman geri alındı; dosyaların daha yeni hâlleri şurada duruyor: {files}",
@@ -171,8 +183,8 @@ crate::texts! {
             en: "The file lacks the remaining commands of a background job.",
         },
         JobUnfinished {
-            tr: "Arka plandaki bir iş henüz bitmedi; kalan komutları çalışmadı. Bitmesini beklemek için wait kullanın.",
-            en: "A background job has not finished, so its remaining commands have not run. Use wait to let it finish.",
+            tr: "Arka plandaki bir iş henüz bitmedi; kalan komutları çalışmadı. Bitmesini beklemek için wait, izleme gibi hiç bitmeyen bir işi sonlandırmak için kill %1 kullanın.",
+            en: "A background job has not finished, so any remaining commands have not run. Use wait to let it finish, or kill %1 to end one that never does, such as a watch.",
         },
         StillWaits {
             tr: "{limit} sanal süre geçti, komut hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit ile daha uzun beklenebilir)",

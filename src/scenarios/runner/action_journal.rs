@@ -124,23 +124,25 @@ impl UserActions {
     }
 
     fn push_shared(&mut self, at: SimTime, action: Arc<UserAction>) {
-        let mut recent = self.list.from(self.len().saturating_sub(LOOP_WINDOW)).rev();
-        let previous = recent.find(|entry| {
+        let mut recent = self.list.from(self.len().saturating_sub(LOOP_WINDOW)).rev().enumerate();
+        let previous = recent.find(|(_, entry)| {
             matches!(action.action, Action::Request(_)) && entry.action.words == action.words
         });
         drop(recent);
         // The requests of a loop share their memory.
         let (action, occurrence) = match previous {
-            Some(previous) => (previous.action.clone(), previous.occurrence + 1),
+            Some((_, previous)) => (previous.action.clone(), previous.occurrence + 1),
             None => (action, 1),
         };
+        let skipped =
+            previous.map(|(skipped, _)| skipped).filter(|_| occurrence >= MIN_LOOP_REQUESTS);
 
         let is_looped = occurrence > MIN_LOOP_REQUESTS
             && matches!(&action.action, Action::Request(request) if request.is_for_application());
         if !is_looped {
             self.count_before_loop = self.len() + 1;
         }
-        self.size.add(&action.action, occurrence);
+        self.size.add(&action.action, skipped, at == self.latest_time);
         self.latest_time = self.latest_time.max(at);
         self.list.push(TimedAction { at, action, occurrence });
     }

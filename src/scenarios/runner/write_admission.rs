@@ -2,7 +2,7 @@
 //! within the limits of the files that Prova reads.
 
 use crate::kernel::Span;
-use crate::request_loops::{LOOP_WINDOW, MIN_LOOP_REQUESTS};
+use crate::request_loops::LOOP_WINDOW;
 use crate::scenario::limits;
 use crate::scenario::plan::Plan;
 use crate::scenario::steps::Action;
@@ -12,13 +12,15 @@ use crate::timeline::Timeline;
 pub const END_MARGIN: Span = Span::secs(1);
 
 /// From this size on, loops are stopped, so that there is room for the writes that follow.
-const LONG: SessionSize = SessionSize { steps: 500_000, entries: 50_000, bytes: 128 << 20 };
+const LONG: SessionSize =
+    SessionSize { steps: 500_000, entries: 50_000, bytes: 128 << 20, looped_tail: 0 };
 /// From this size on, nothing is written. An entry has about 40 tokens at most, which leaves a quarter of
 /// `RON_TOKENS` for a file in which an earlier release has stored each repetition.
 const FULL: SessionSize = SessionSize {
     steps: limits::REPEATED_REQUESTS,
     entries: limits::RON_TOKENS as u64 / 4 * 3 / 40,
     bytes: 192 << 20,
+    looped_tail: 0,
 };
 
 /// Why a write was not performed.
@@ -42,6 +44,8 @@ pub(crate) struct SessionSize {
     entries: u64,
     /// The length of all requests.
     bytes: u64,
+    /// The number of steps since the last one that belongs to no loop. Requests are not merged across that one.
+    looped_tail: usize,
 }
 
 impl SessionSize {
@@ -49,16 +53,21 @@ impl SessionSize {
         let mut size = SessionSize::default();
         for (index, step) in plan.steps.iter().enumerate() {
             let mut recent = plan.steps[..index].iter().rev().take(LOOP_WINDOW);
-            let is_repeated = recent.any(|other| other.action == step.action);
-            size.add(&step.action.value, if is_repeated { MIN_LOOP_REQUESTS } else { 1 });
+            let skipped = recent.position(|other| other.action == step.action);
+            let shares_time = plan.steps[..index].last().is_some_and(|last| last.at == step.at);
+            size.add(&step.action.value, skipped, shares_time);
         }
         size
     }
 
-    /// Counts a step that is the `occurrence`th of equal steps in a row.
-    pub(crate) fn add(&mut self, action: &Action, occurrence: usize) {
+    /// Counts a step. If it repeats a request of a loop, `skipped` is the number of steps between the two.
+    pub(crate) fn add(&mut self, action: &Action, skipped: Option<usize>, shares_time: bool) {
         self.steps += 1;
-        self.entries += u64::from(occurrence < MIN_LOOP_REQUESTS);
+        // Neither of two steps of one instant is merged.
+        let skipped = skipped.filter(|_| !shares_time);
+        let is_merged = skipped.is_some_and(|skipped| skipped < self.looped_tail);
+        self.entries += u64::from(!is_merged) + u64::from(shares_time);
+        self.looped_tail = if skipped.is_some() { self.looped_tail + 1 } else { 0 };
         if let Action::Request(request) = action {
             self.bytes += request.size_bytes();
         }

@@ -94,6 +94,7 @@ pub(crate) fn default_scenario(
         expect,
         bookmarks: Vec::new(),
         kubeconfig: None,
+        clock: None,
     }
 }
 

@@ -71,6 +71,8 @@ pub struct Plan {
     pub bookmarks: Vec<Bookmark>,
     /// The kubeconfig with which `prova shell` starts, if a saved session has changed it.
     pub kubeconfig: Option<String>,
+    /// The time at which a saved session continues, if that is not its end.
+    pub clock: Option<SimTime>,
 }
 
 /// The cluster's machines and configuration.
@@ -310,7 +312,13 @@ impl Plan {
             expect: scenario.expect,
             bookmarks: scenario.bookmarks,
             kubeconfig: scenario.kubeconfig,
+            clock: scenario.clock.map(|clock| to_sim_time(clock.0)),
         }
+    }
+
+    /// The time at which a saved session continues.
+    pub fn resume_time(&self) -> SimTime {
+        self.clock.map_or(self.until, |clock| clock.min(self.until))
     }
 
     /// Replaces the plan's explicit or implicit expectations.

@@ -78,6 +78,9 @@ pub struct Scenario {
     /// The kubeconfig of a saved `prova shell`, with its current namespace. It does not affect the run.
     #[serde(default)]
     pub kubeconfig: Option<String>,
+    /// The time at which a saved session continues, if that is not its end. It does not affect the run.
+    #[serde(default)]
+    pub clock: Option<Duration>,
 }
 
 /// The cluster.

@@ -12,6 +12,7 @@ use crate::course::incident_journal::{MAX_TIME, parse_sleep_duration, time_limit
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format::format_timestamp;
 use crate::runner::{BlockedWrite, Timeline};
+use crate::scenario::steps::Action;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::shell::ShellText;
 
@@ -385,6 +386,12 @@ impl Workstation {
         self.branches.extend(timeline.drop_later_actions());
         let time = format_timestamp(self.lang, timeline.run().now());
         self.note(&ShellText::Rewound.fill(self.lang, &[("at", time)]));
+        let undone = timeline.run().now()..self.now;
+        if timeline.run().plan().steps.iter().any(|step| {
+            undone.contains(&step.at) && matches!(step.action.value, Action::Request(_))
+        }) {
+            self.note(ShellText::SavedStepsStay.text(self.lang));
+        }
         self.seek_files(target);
         self.files.forget_future();
         Turn::Exit(0)

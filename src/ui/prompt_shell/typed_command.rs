@@ -22,8 +22,6 @@ const CREDENTIAL_FLAGS: [&str; 6] = [
     "--password",
     "--token",
 ];
-/// The flags of curl that take `USER:PASSWORD`. In other programs, their value is no credential.
-const USER_FLAGS: [&str; 2] = ["--user", "-u"];
 /// The schemes of an `Authorization` header, in lower case.
 const AUTH_SCHEMES: [&str; 2] = ["basic", "bearer"];
 /// The flags whose value is content of the object that the command writes.
@@ -156,14 +154,17 @@ fn hide_cookies(text: &str) -> String {
     };
 
     let is_header = !marker.starts_with(' ');
-    let value = text[position + marker.len()..].trim_start_matches([' ', '"', '\'']);
+    let value = text[position + marker.len()..].trim_start_matches([' ', '"', '\'', '\\']);
     let head = &text[..text.len() - value.len()];
     let quote = if is_header { &head[..position] } else { head }.chars().next_back();
     let length = match quote {
         Some(quote @ ('"' | '\'')) => value.find(quote),
         // The whole argument is the header.
         None | Some('=' | 'H') if is_header && !head[..position].contains(' ') => None,
-        Some(_) | None => value.find([' ', '"', '\'']),
+        Some(_) | None => {
+            let ends = value.match_indices([' ', '"', '\'']);
+            ends.map(|(end, _)| end).find(|end| !value[..*end].ends_with('\\'))
+        }
     };
     let (cookies, rest) = value.split_at(length.unwrap_or(value.len()));
     // Without `=`, the option names a file, or belongs to another program.
@@ -171,10 +172,17 @@ fn hide_cookies(text: &str) -> String {
     format!("{head}{}{}", if is_cookie { HIDDEN } else { cookies }, hide_cookies(rest))
 }
 
+/// Whether curl takes `USER:PASSWORD` after the flag, as after `-su`. In other programs, its value is no credential.
+fn is_user_flag(flag: &str) -> bool {
+    let others = flag.strip_prefix('-').and_then(|letters| letters.strip_suffix('u'));
+    flag == "--user"
+        || others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphabetic()))
+}
+
 /// Hides a credential in a word without spaces.
 fn hide_credential(previous: &str, word: &str) -> String {
     let is_credential = |flag: &str, value: &str| {
-        CREDENTIAL_FLAGS.contains(&flag) || USER_FLAGS.contains(&flag) && value.contains(':')
+        CREDENTIAL_FLAGS.contains(&flag) || is_user_flag(flag) && value.contains(':')
     };
     // The scheme can follow the header's colon or a quote without a space.
     let scheme = previous.rsplit([':', '"', '\'']).next().unwrap_or_default().to_ascii_lowercase();
@@ -240,6 +248,8 @@ mod tests {
                 "exec|a|--|sh|-c|curl -H 'cookie: a=1; b=2' -b 'c=3; d=4' -b e=5 web; cut -b 2",
                 "exec|a|--|sh|-c|curl -H 'cookie: ***' -b '***' -b *** web; cut -b 2",
             ),
+            ("run|a|--|curl|-su|me:pw", "run|a|--|curl|-su|***"),
+            (r"exec|a|--|curl -H Cookie:\ a=1\;\ b=2 web", r"exec|a|--|curl -H Cookie:\ *** web"),
             ("annotate|node|n1|a=eyJhb.eyJpc.c2ln,b", "annotate|node|n1|a=***,b"),
         ] {
             let words: Vec<String> = arguments.split('|').map(str::to_owned).collect();

@@ -71,6 +71,30 @@ fn shell_resumes_a_killed_server_in_its_namespace() {
 }
 
 #[test]
+fn rewinding_says_what_it_keeps_and_what_it_cannot_undo() {
+    let dir = test_dir("rewind-notes");
+    let script = "sleep 60; kubectl create configmap a; sleep 5\n";
+    assert_exits(0, &mut command("prova shell --save lab.ron", &dir), script);
+    let mut shell = command("prova shell --resume lab.ron --save lab.ron", &dir);
+    let notes =
+        stderr_text(&assert_exits(0, &mut shell, "kubectl create configmap b; rewind 30\n"));
+    assert!(notes.contains("are not undone"), "{notes}");
+    assert!(notes.contains("to open them: prova shell --resume lab-branch-1.ron"), "{notes}");
+}
+
+#[test]
+fn dashboard_session_is_named_and_outlives_its_manifest() {
+    let dir = test_dir("moved-manifest");
+    let keys = "K\nkubectl create configmap a\n\nq\nq\n";
+    assert_exits(0, &mut command("prova dashboard web.yaml --plain", &dir), keys);
+    std::fs::remove_file(dir.join("web.yaml")).unwrap();
+    let refusal = stderr_text(&assert_exit_code(6, "prova shell --resume", &dir));
+    assert!(refusal.contains("prova dashboard .prova/oturum.ron"), "{refusal}");
+    let mut shell = command("prova shell --resume .prova/oturum.ron", &dir);
+    assert_exits(0, &mut shell, "kubectl get deployment/web configmap/a\n");
+}
+
+#[test]
 fn piped_script_leaves_nothing() {
     let dir = test_dir("piped-script");
     assert_exits(0, &mut command("prova shell", &dir), "kubectl create configmap a\n");
@@ -131,7 +155,7 @@ fn days() -> impl Strategy<Value = Vec<(Vec<Move>, bool)>> {
 
 /// Appends a new line to the edited file, and records it outside Prova's folder.
 const EDITOR: &str = "line=text-$(wc -l < edits)-end; echo $line >> \"$1\"; echo $line >> edits\n";
-const LIST_OBJECTS: &str = "kubectl get configmaps,deployments,pods -o name\n";
+const LIST_OBJECTS: &str = "kubectl get configmaps,deployments,pods -o name; date +%s\n";
 
 fn script_of(moves: &[Move], day: usize) -> String {
     let mut script = String::new();
@@ -146,9 +170,13 @@ fn script_of(moves: &[Move], day: usize) -> String {
             ),
         };
     }
-    // The sleep passes every time that a rewind has left.
-    script
-        + &format!("kubectl create configmap day-{day}; sleep 400; echo objects:\n{LIST_OBJECTS}")
+    script + &format!("sleep 5; echo objects:\n{LIST_OBJECTS}")
+}
+
+/// Splits the output of [`LIST_OBJECTS`] into the objects and the time in seconds.
+fn objects_and_time(output: &str) -> (&str, u64) {
+    let (objects, time) = output.trim_end().rsplit_once('\n').unwrap();
+    (objects, time.parse().unwrap())
 }
 
 fn all_text(folder: &Path) -> String {
@@ -168,9 +196,8 @@ proptest! {
         let dir = test_dir("random-days");
         write_file(&dir, "editor", EDITOR);
         write_file(&dir, "edits", "");
-        let setup = "kubectl create deployment web --image=nginx\n\
-                     kubectl create service nodeport web --tcp=80 --node-port=30080; sleep 60\n";
-        assert_exits(0, &mut command("prova shell --save lab.ron", &dir), setup);
+        let setup = "kubectl create service nodeport web --tcp=80 --node-port=30080; sleep 60\n";
+        assert_exits(0, &mut command("prova shell web.yaml --save lab.ron", &dir), setup);
 
         for (day, (moves, is_killed)) in days.iter().enumerate() {
             let mut shell = command("prova shell --resume lab.ron --save lab.ron", &dir);
@@ -187,7 +214,10 @@ proptest! {
             let screen = read(&dir, "screen");
             let objects = screen.split_once("objects:\n").unwrap().1.trim_end_matches("finished\n");
             let resumed = assert_exits(0, &mut command("prova shell --resume lab.ron", &dir), LIST_OBJECTS);
-            prop_assert_eq!(stdout_text(&resumed), objects);
+            let resumed = stdout_text(&resumed);
+            let (left, found) = (objects_and_time(objects), objects_and_time(&resumed));
+            prop_assert_eq!(found.0, left.0);
+            prop_assert!(found.1.abs_diff(left.1) <= 1, "left at {}, resumed at {}", left.1, found.1);
             let kept = all_text(&dir.join(".prova"));
             for line in read(&dir, "edits").lines() {
                 prop_assert!(kept.contains(line), "{} is lost", line);

@@ -85,10 +85,10 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     recorder.iter_mut().for_each(SessionRecorder::remember_name);
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
     if let Some(file) = resumed {
-        let args =
-            [("file", file), ("now", number_format::format_timestamp(lang, prepared.plan.until))];
+        let now = prepared.plan.resume_time();
+        let args = [("file", file), ("now", number_format::format_timestamp(lang, now))];
         screen.print_info(&ServeCommandText::Resumed.fill(lang, &args));
-        timeline.seek(prepared.plan.until);
+        timeline.seek(now);
     } else {
         boot_served_cluster::boot_cluster(&mut timeline);
     }
@@ -171,5 +171,6 @@ fn save_on_exit(
     screen: &mut CliScreen,
 ) -> CliExit {
     let recorder = server.recorder.take().unwrap_or_else(|| SessionRecorder::new(screen.lang));
-    recorder.finish(&server.into_session(), timeline, screen).failure.unwrap_or(CliExit::Success)
+    let recorded = recorder.finish(&server.into_session(), timeline, timeline.known(), screen);
+    recorded.failure.unwrap_or(CliExit::Success)
 }

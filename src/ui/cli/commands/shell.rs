@@ -30,6 +30,7 @@ use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shell_driver::{ShellDriver, exit_with};
 use crate::cli::serving::shutdown_signals::{catch_signals, interruptible_reader};
 use crate::cli::shared_options;
+use crate::cli::tui::session_files::dashboard_session_hint;
 use crate::cli::tui::shell_terminal::run_in_terminal;
 
 pub(super) const VERB: SubcommandSpec =
@@ -53,7 +54,9 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
-    let resumed = session_to_resume(matches, ShellText::NoSavedSession.text(lang), screen)?;
+    let hint = dashboard_session_hint(lang).map(|hint| format!("\n{hint}")).unwrap_or_default();
+    let none_found = ShellText::NoSavedSession.text(lang).to_owned() + &hint;
+    let resumed = session_to_resume(matches, &none_found, screen)?;
     let is_interactive = stdin().is_terminal() && stdout().is_terminal();
     let mut shell = open_shell(matches, resumed.as_deref(), is_interactive, screen)?;
 
@@ -116,7 +119,7 @@ fn open_shell(
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
 
     let at = matches.get_one::<Span>("at").map(|at| time_after(&timeline, *at));
-    let start = at.or(resumed.map(|_| prepared.plan.until));
+    let start = at.or(resumed.map(|_| prepared.plan.resume_time()));
     boot_cluster(&mut timeline);
     let booted = timeline.run().now();
     timeline.seek(start.unwrap_or(booted));

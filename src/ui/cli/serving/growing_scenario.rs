@@ -13,8 +13,10 @@ use std::path::Path;
 use crate::kernel::SimTime;
 use crate::scenario::insert_source_entry::{field_span, with_field};
 
-/// The number of bytes reserved for the value of `until`.
-const UNTIL_BYTES: usize = 48;
+/// The fields that are updated in place.
+const TIME_FIELDS: [&str; 2] = ["until", "clock"];
+/// The number of bytes reserved for the value of each of [`TIME_FIELDS`].
+const TIME_BYTES: usize = 48;
 const MIN_BLANK_BYTES: usize = 16 * 1024;
 
 /// Creates or replaces a file atomically.
@@ -23,7 +25,8 @@ pub(super) type WriteFile = fn(&Path, &[u8]) -> io::Result<()>;
 #[derive(Debug)]
 pub(super) struct GrowingScenario {
     file: File,
-    until_offset: usize,
+    /// The position of the value of each of [`TIME_FIELDS`] that the file has.
+    time_offsets: [Option<usize>; 2],
     blank: Range<usize>,
 }
 
@@ -39,9 +42,13 @@ impl GrowingScenario {
         let with_steps =
             field_span(text, "steps").is_none().then(|| with_field(text, &["steps"], "[]"));
         let text = with_steps.as_ref().and_then(Option::as_deref).unwrap_or(text);
-        let until = field_span(text, "until").ok_or(ErrorKind::InvalidData)?;
-        let (before, after) = (&text[..until.start], &text[until.end..]);
-        let text = format!("{before}{:UNTIL_BYTES$}{after}", &text[until.start..until.end]);
+        let mut text = text.to_owned();
+        for field in TIME_FIELDS {
+            if let Some(value) = field_span(&text, field) {
+                let padded = format!("{:TIME_BYTES$}", &text[value.start..value.end]);
+                text.replace_range(value.start..value.end, &padded);
+            }
+        }
         let steps = field_span(&text, "steps").ok_or(ErrorKind::InvalidData)?;
         let (before, after) = text.split_at(text[..steps.end - 1].trim_end().len());
         let write_with = |size: usize| {
@@ -52,7 +59,10 @@ impl GrowingScenario {
         let size = write_with(text.len().max(MIN_BLANK_BYTES)).or_else(|_| write_with(0))?;
         Ok(GrowingScenario {
             file: OpenOptions::new().write(true).open(path)?,
-            until_offset: until.start + if until.start > steps.start { size } else { 0 },
+            time_offsets: TIME_FIELDS.map(|field| {
+                let start = field_span(&text, field)?.start;
+                Some(start + if start > steps.start { size } else { 0 })
+            }),
             blank: before.len()..before.len() + size,
         })
     }
@@ -64,8 +74,18 @@ impl GrowingScenario {
         self.file.metadata().map(identity).ok() == path.metadata().map(identity).ok()
     }
 
-    pub(super) fn set_until(&mut self, end: SimTime) -> io::Result<()> {
-        self.write_at(self.until_offset, &format!("{:UNTIL_BYTES$}", format_until(end)))
+    /// Sets the session's end, and the time at which it continues.
+    ///
+    /// Errors: the file lacks a field that is needed, or an I/O error.
+    pub(super) fn set_times(&mut self, end: SimTime, clock: SimTime) -> io::Result<()> {
+        let padded = |time: SimTime| format!("{:TIME_BYTES$}", format_until(time));
+        let [until_offset, clock_offset] = self.time_offsets;
+        self.write_at(until_offset.ok_or(ErrorKind::InvalidData)?, &padded(end))?;
+        match clock_offset {
+            Some(offset) => self.write_at(offset, &padded(clock)),
+            None if clock == end => Ok(()),
+            None => Err(ErrorKind::InvalidInput.into()),
+        }
     }
 
     /// Appends a step to the file.

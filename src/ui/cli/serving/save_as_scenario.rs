@@ -10,7 +10,7 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::runner::{Run, Timeline};
 use crate::scenario::Overrides;
 use crate::scenario::inline_manifests::inline_scenario;
-use crate::scenario::insert_source_entry::with_field;
+use crate::scenario::insert_source_entry::{field_span, with_field};
 use crate::scenario::load::load;
 use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use crate::ui_texts::cli::CliMessage;
@@ -206,7 +206,11 @@ impl ServedSession {
         let unsavable = || ServeCommandText::Unsavable.text(lang).to_owned();
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
         let until = format_until(self.end_time(run));
+        let has_clock = field_span(text, "clock").is_some();
         let mut text = with_field(text, &["until"], &until);
+        if run.now() < self.until || has_clock {
+            text = text.and_then(|text| with_field(&text, &["clock"], &format_until(run.now())));
+        }
         if let Some(kubeconfig) = &self.kubeconfig {
             text = text
                 .and_then(|text| with_field(&text, &["kubeconfig"], &format!("{kubeconfig:?}")));

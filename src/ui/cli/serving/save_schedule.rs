@@ -26,6 +26,11 @@ impl SaveSchedule {
             && self.saved_at.is_some_and(|at| at.elapsed() < LOOP_DELAY)
     }
 
+    /// Lets no repetition wait until the next write.
+    pub(crate) const fn end_wait(&mut self) {
+        self.saved_at = None;
+    }
+
     pub(crate) fn mark_saved(&mut self, run: &Run) {
         (self.saved_count, self.saved_at) = (run.actions().len(), Some(Instant::now()));
     }

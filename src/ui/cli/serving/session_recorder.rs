@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use crate::kernel::SimTime;
 use crate::runner::{Run, Timeline};
 use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::boot_served_cluster::report_failure;
@@ -27,7 +28,9 @@ use crate::cli::output::private_files::RescueCopy;
 use crate::cli::output::{atomic_write, private_files};
 
 /// The pause after a failed write, because each attempt renders the whole session.
-const RETRY_DELAY: Duration = Duration::from_secs(1);
+pub(crate) const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// After this many appended steps of loops, the file is rewritten, which merges them.
+const MAX_APPENDED_LOOP_STEPS: usize = 60;
 
 #[derive(Debug, Default)]
 pub(crate) struct SessionRecorder {
@@ -41,15 +44,19 @@ pub(crate) struct SessionRecorder {
     /// The open file, if it is up to date.
     file: Option<GrowingScenario>,
     schedule: SaveSchedule,
-    /// The end time in the file.
-    until: SimTime,
+    /// The time at which the file's session continues.
+    clock: SimTime,
+    is_resumed: bool,
+    /// Whether a command has moved the clock of a resumed session. Time that passes by itself is no change.
+    has_moved_clock: bool,
+    appended_loop_steps: usize,
     kubeconfig: Option<String>,
     /// The number of trial Jobs that had begun when the file was last rewritten.
     trial_count: usize,
     branch_files: Vec<String>,
     failed_at: Option<Instant>,
     rescue: RescueCopy,
-    /// The warning to show to the user. It is set when a write fails, but not again for repeated failures.
+    /// The warning to show to the user. It names a new branch file or the first of a series of failed writes.
     pub(crate) warning: Option<String>,
 }
 
@@ -89,6 +96,7 @@ impl SessionRecorder {
             Ok(()) => Ok(Some(SessionRecorder {
                 name: save,
                 owns_file,
+                is_resumed: resumed.is_some(),
                 ..SessionRecorder::new(screen.lang)
             })),
             Err(error) if save.is_some() => Err(report_failure(screen, &error, CliExit::Io)),
@@ -104,15 +112,26 @@ impl SessionRecorder {
         self.remembers_name = self.name.is_some();
     }
 
+    /// Call this when a command sleeps or rewinds.
+    pub(super) const fn on_clock_moved(&mut self) {
+        self.has_moved_clock = self.is_resumed;
+    }
+
+    /// Call this when no command or job runs, so that the last requests of a loop are saved at once.
+    pub(super) const fn on_idle(&mut self) {
+        self.schedule.end_wait();
+    }
+
     fn has_changes(&self, session: &ServedSession, run: &Run) -> bool {
         !run.actions().is_empty()
+            || self.has_moved_clock
             || !session.branches.is_empty()
             || session.kubeconfig.is_some()
             || self.kubeconfig.is_some()
     }
 
-    /// Writes the changes since the last call. `run` must be at the latest time that the current branch has
-    /// reached.
+    /// Writes the changes since the last call. The session will continue at the time of `run`, which must have
+    /// performed all actions of the current branch.
     pub(super) fn record(&mut self, session: &ServedSession, run: &Run) {
         let is_waiting = self.failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY)
             || self.is_same_except_steps(session) && self.schedule.can_wait(run);
@@ -136,14 +155,16 @@ impl SessionRecorder {
 
     /// Completes the session's files and reports them on stderr. If its own file cannot be written, the session is
     /// saved under a free name in `.prova`, or else in the system's temporary folder, which may be on another disk.
+    /// `run` is as for [`SessionRecorder::record`].
     pub(crate) fn finish(
         mut self,
         session: &ServedSession,
         timeline: &Timeline,
+        run: &Run,
         screen: &mut CliScreen,
     ) -> RecordedSession {
         let lang = self.lang;
-        let (files, failure) = match self.write_final_files(session, timeline.known()) {
+        let (files, failure) = match self.write_final_files(session, run) {
             Ok(files) => {
                 files.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
                 (files, None)
@@ -214,18 +235,25 @@ impl SessionRecorder {
         let has_new_steps = run.actions().len() > saved_count;
         // Only after a step of the session is the list known to end with a comma.
         let can_append = self.is_same_except_steps(session)
+            && self.appended_loop_steps < MAX_APPENDED_LOOP_STEPS
             && has_same_trials
             && (saved_count > 0 || !has_new_steps);
+        let steps: Vec<String> = run.actions().steps_from(saved_count).collect();
+        if !run.actions().is_save_due(saved_count, run.now())
+            || steps.iter().any(|step| step.contains(", again: "))
+        {
+            self.appended_loop_steps += steps.len();
+        }
         let is_appended = self.file.as_mut().filter(|_| can_append).is_some_and(|file| {
             // Update `until` first, so that the file never has a step after its end time.
-            (until == self.until || file.set_until(until).is_ok())
-                && run.actions().steps_from(saved_count).all(|step| file.push_step(&step).is_ok())
+            (run.now() == self.clock || file.set_times(until, run.now()).is_ok())
+                && steps.iter().all(|step| file.push_step(step).is_ok())
         });
         if !is_appended {
             self.rewrite(session, run)?;
             self.kubeconfig.clone_from(&session.kubeconfig);
         }
-        self.until = until;
+        self.clock = run.now();
         self.schedule.mark_saved(run);
         if std::mem::take(&mut self.remembers_name) {
             self.name.iter().for_each(|name| remember_named_session(name));
@@ -234,7 +262,7 @@ impl SessionRecorder {
     }
 
     fn rewrite(&mut self, session: &ServedSession, run: &Run) -> Result<(), String> {
-        self.file = None;
+        (self.file, self.appended_loop_steps) = (None, 0);
         let lang = self.lang;
         let name = self.name.clone().unwrap_or_else(|| session.unused_name());
         // Save each branch (a history abandoned by rewinding the clock) to its own file first, because the
@@ -246,6 +274,7 @@ impl SessionRecorder {
                 .find(|file| !atomic_write::is_path_taken(Path::new(file)))
                 .unwrap_or_default();
             session.create_file(branch, &file, lang)?;
+            self.warning = Some(ShellText::BranchKept.fill(lang, &[("file", &file)]));
             self.branch_files.push(file);
         }
         let text = session.scenario_text(run, &name, lang)?;

@@ -48,6 +48,7 @@ impl ShellDriver {
 
     /// Runs the shell until it blocks. Its writes are saved before their output is shown.
     pub(crate) fn poll(&mut self, screen: &mut CliScreen) -> Status {
+        let before = self.timeline.run().now();
         let status = self.workstation.poll(&mut self.timeline);
         screen.unsaved.update(Some(&self.workstation));
         for branch in self.workstation.take_branches() {
@@ -56,7 +57,14 @@ impl ShellDriver {
         if let Some(session) = &mut self.session {
             session.set_kubeconfig(self.workstation.kubeconfig(), self.timeline.run());
             if let Some(recorder) = &mut self.recorder {
-                recorder.record(session, self.timeline.known());
+                if matches!(status, Status::Sleeping(_)) || self.timeline.run().now() < before {
+                    recorder.on_clock_moved();
+                }
+                if status == Status::Ready && !self.workstation.has_unfinished_job() {
+                    recorder.on_idle();
+                }
+                // A rewind drops the later actions, so the cursor's run has them all.
+                recorder.record(session, self.timeline.run());
                 recorder.warning.take().iter().for_each(|warning| self.workstation.note(warning));
             }
         }
@@ -65,7 +73,8 @@ impl ShellDriver {
 
     /// Completes the files of a session that is being recorded, and reports them.
     pub(crate) fn finish_recording(&mut self, screen: &mut CliScreen) -> Option<RecordedSession> {
-        Some(self.recorder.take()?.finish(self.session.as_ref()?, &self.timeline, screen))
+        let (recorder, session) = (self.recorder.take()?, self.session.as_ref()?);
+        Some(recorder.finish(session, &self.timeline, self.timeline.run(), screen))
     }
 
     /// Call this when the shell ends without giving its background jobs their time.

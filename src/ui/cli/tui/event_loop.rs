@@ -23,6 +23,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
 use crate::scenario::Overrides;
+use crate::scenario::inline_manifests::inline_scenario;
 use crate::scenario::source_from_arguments::scenario_source;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
@@ -228,6 +229,11 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
 fn to_opened_scenario(prepared: &PreparedPlan, lesson: Option<String>) -> LoadedScenario {
     let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
     let source = scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
+    // The user's manifests may move or change before the session is opened again.
+    let is_on_disk = names.iter().any(|name| std::path::Path::new(name).exists());
+    let source = source.map(|source| {
+        if is_on_disk { inline_scenario(source, &prepared.plan, &prepared.sources) } else { source }
+    });
     let first = || prepared.names.first().cloned().unwrap_or_default();
     let (name, text) =
         source.map_or_else(|| (first(), None), |source| (source.name, Some(source.text)));

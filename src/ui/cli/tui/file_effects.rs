@@ -108,7 +108,9 @@ impl TerminalHost {
     /// them.
     pub(crate) fn autosave(&mut self, app: &mut App) {
         self.history.add(app.take_new_history());
-        self.session.save_if_changed(app);
+        if let Some(warning) = self.session.save_if_changed(app) {
+            app.tell(Role::Warning, warning);
+        }
         self.unsaved.update(app.shell());
     }
 
@@ -234,6 +236,9 @@ impl TerminalHost {
             }
             Ok(true) if announce => {
                 screen.print_info(&CliMessage::SessionKept.fill(lang, &[("file", session_file())]));
+                session_files::dashboard_session_hint(lang)
+                    .iter()
+                    .for_each(|hint| screen.print_info(hint));
             }
             Err(error) if self.saved != app.done() => {
                 let text = match self.session.save_to_temp_dir(app) {

@@ -6,14 +6,21 @@
 
 use std::io::{self, ErrorKind};
 use std::path::Path;
+use std::time::Instant;
 
 use crate::dashboard::app::App;
+use crate::scenario::insert_source_entry::{field_span, with_field};
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::output::private_files::RescueCopy;
 use crate::cli::output::{atomic_write, private_files};
 use crate::cli::scenario_paths::relocate;
 use crate::cli::serving::save_schedule::SaveSchedule;
+use crate::cli::serving::session_recorder::RETRY_DELAY;
 use crate::cli::workspace_root::{STATE_DIR, locate};
 
 const SESSION_FILE: &str = ".prova/oturum.ron";
@@ -35,12 +42,23 @@ pub(crate) fn latest_session_file() -> String {
     }
 }
 
+/// The line that continues the dashboard's latest session, if there is one.
+pub(crate) fn dashboard_session_hint(lang: Lang) -> Option<String> {
+    let file = Some(latest_session_file()).filter(|file| Path::new(file).exists())?;
+    Some(ShellText::DashboardSession.fill(lang, &[("file", file)]))
+}
+
 /// The name for which the dashboard renders a session. It is in the current folder, like the user's own paths.
 const RENDERED_NAME: &str = "session.ron";
 
 /// The current session as a scenario for `file`, or `None` if there is nothing to save.
 pub(crate) fn session_text(app: &App, file: &str) -> Option<String> {
-    relocate(&app.session(RENDERED_NAME)?, RENDERED_NAME, file)
+    let mut text = app.session(RENDERED_NAME)?;
+    // A session of the shell must not continue before the steps that the dashboard has added.
+    if let Some(until) = field_span(&text, "clock").and_then(|_| field_span(&text, "until")) {
+        text = with_field(&text, &["clock"], &text[until.start..until.end])?;
+    }
+    relocate(&text, RENDERED_NAME, file)
 }
 
 /// The autosave state of one dashboard's session.
@@ -50,6 +68,7 @@ pub(crate) struct SessionAutosave {
     saved_version: Option<[usize; 3]>,
     schedule: SaveSchedule,
     rescue: RescueCopy,
+    failed_at: Option<Instant>,
     /// The session text that was last written to disk.
     written: Option<String>,
     /// The files that other sessions were moved to.
@@ -61,17 +80,16 @@ pub(crate) struct SessionAutosave {
 
 impl SessionAutosave {
     /// Writes the session if it has changed, so that neither a closed window nor a crash loses it.
-    /// After a failure the session is in the temporary folder. [`close`](SessionAutosave::close) tries again, and
-    /// reports it.
-    pub(crate) fn save_if_changed(&mut self, app: &App) {
-        let Some(version) = app.done().filter(|version| Some(*version) != self.saved_version)
-        else {
-            return;
-        };
-        let Some((_, timeline)) = app.timeline() else { return };
+    /// After a failure the session is in the temporary folder, and the write is tried again every second.
+    /// Returns the warning for the first failure of a series.
+    pub(crate) fn save_if_changed(&mut self, app: &App) -> Option<String> {
+        let is_retry_due = self.failed_at.is_some_and(|at| at.elapsed() >= RETRY_DELAY);
+        let version =
+            app.done().filter(|version| is_retry_due || Some(*version) != self.saved_version)?;
+        let (_, timeline) = app.timeline()?;
         let is_same_branch = self.saved_version.is_some_and(|saved| saved[..2] == version[..2]);
         if is_same_branch && self.schedule.can_wait(timeline.run()) {
-            return;
+            return None;
         }
         self.schedule.mark_saved(timeline.run());
 
@@ -80,13 +98,31 @@ impl SessionAutosave {
         if before.is_some_and(|before| before[0] != version[0]) {
             (self.written, self.rescue) = (None, RescueCopy::default());
         }
+        let mut warning = None;
+        let had_failed = self.failed_at.take().is_some();
         match session_text(app, &session_file()).map(|text| self.write(text)) {
             Some(Ok(())) => self.rescue.remove(),
-            Some(Err(_)) => _ = self.save_to_temp_dir(app),
+            Some(Err(error)) => {
+                warning = Some(self.rescue_after(error, app)).filter(|_| !had_failed);
+                self.failed_at = Some(Instant::now());
+            }
             None => {}
         }
         if !is_same_branch {
             let _ = self.archive_left_branches(app);
+        }
+        warning
+    }
+
+    /// Saves the session in the temporary folder, and returns the warning for the user.
+    fn rescue_after(&mut self, error: io::Error, app: &App) -> String {
+        let lang = app.look().lang;
+        let error = write_error_mapper(&session_file())(error).text(lang);
+        match self.save_to_temp_dir(app) {
+            Some(file) => {
+                ServeCommandText::WrittenElsewhere.fill(lang, &[("error", error), ("file", file)])
+            }
+            None => OutputFileText::SessionNotSaved.fill(lang, &[("why", error)]),
         }
     }
 
@@ -112,7 +148,7 @@ impl SessionAutosave {
     /// Errors: the file cannot be written.
     pub(crate) fn close(&mut self, app: &App) -> Result<bool, FileAccessError> {
         let file = session_file();
-        self.save_if_changed(app);
+        let _ = self.save_if_changed(app);
         self.archive_left_branches(app).map_err(write_error_mapper(&file))?;
         let Some(text) = session_text(app, &file) else { return Ok(false) };
         self.write(text).map_err(write_error_mapper(&file))?;
