@@ -126,7 +126,7 @@ impl UserActions {
     fn push_shared(&mut self, at: SimTime, action: Arc<UserAction>) {
         let mut recent = self.list.from(self.len().saturating_sub(LOOP_WINDOW)).rev().enumerate();
         let previous = recent.find(|(_, entry)| {
-            matches!(action.action, Action::Request(_)) && entry.action.words == action.words
+            matches!(action.action, Action::Request(_)) && entry.action == action
         });
         drop(recent);
         // The requests of a loop share their memory.
