@@ -27,9 +27,9 @@ impl BrowserHost {
 
     /// Puts the commands of another history that this one lacks before its own.
     pub(crate) fn merge_history(&mut self, text: &str) {
-        let (mut merged, own) = (parse(text), self.app.prompt_history());
-        merged.retain(|entry| !own.contains(entry));
-        merged.extend_from_slice(own);
+        let (mut merged, entered) = (parse(text), self.app.prompt_history());
+        merged.retain(|entry| !entered.contains(entry));
+        merged.extend_from_slice(entered);
         self.app.restore_prompt_history(merged);
         self.store_history();
     }

@@ -139,8 +139,8 @@ impl BrowserHost {
             return;
         }
         let is_seeking = self.app.is_chasing();
-        let is_due = |own: &mut OpenSession| {
-            own.state.as_ref() != Some(&state) || own.was_seeking && !is_seeking
+        let is_due = |session: &mut OpenSession| {
+            session.state.as_ref() != Some(&state) || session.was_seeking && !is_seeking
         };
         let Some(mut session) = self.session.take_if(is_due) else { return };
         self.unstored = None;
@@ -205,7 +205,8 @@ impl BrowserHost {
     fn find_session(&self, key: &str) -> Option<(String, String)> {
         let is_match = |(name, text): &(&String, &String)| {
             let index = split_session(text).1.filter(|_| kept_version_of(name).is_none());
-            file_name(name) == key || index.map_or_else(|| fingerprint(text), |own| own.id) == key
+            file_name(name) == key
+                || index.map_or_else(|| fingerprint(text), |session| session.id) == key
         };
         let (name, text) = self.store.files_in(SESSION_STEM).into_iter().find(is_match)?;
         Some((name.clone(), text.clone()))

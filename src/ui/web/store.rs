@@ -151,8 +151,10 @@ impl BrowserStore {
         let mut versions = self.files_in(name).into_iter();
         let same =
             versions.find(|(other, kept)| kept_version_of(other) == Some(name) && *kept == text);
-        let version = same
-            .map_or_else(|| self.unused_name(&format!("{name}{suffix}"), ""), |own| own.0.clone());
+        let version = same.map_or_else(
+            || self.unused_name(&format!("{name}{suffix}"), ""),
+            |kept| kept.0.clone(),
+        );
         self.update_cache(&version, Some(text.to_owned()));
         self.changed.insert(version.clone());
         version

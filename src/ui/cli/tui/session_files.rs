@@ -4,6 +4,8 @@
 //! `.prova/oturum-N.ron`, even if its dashboard is still open. A branch that the user has left gets such a
 //! file too.
 
+#![expect(clippy::disallowed_types, reason = "a failed save is repeated after a real second")]
+
 use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::time::Instant;

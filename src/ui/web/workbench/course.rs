@@ -189,9 +189,10 @@ impl Workbench {
         }
         // A word may have been typed in the other language.
         let is_right = match question.kind {
-            QuizKind::Short(_) => {
-                [Lang::Tr, Lang::En].into_iter().filter_map(find).any(|own| own.accepts(answer))
-            }
+            QuizKind::Short(_) => [Lang::Tr, Lang::En]
+                .into_iter()
+                .filter_map(find)
+                .any(|variant| variant.accepts(answer)),
             QuizKind::Choice(_) | QuizKind::Order(_) | QuizKind::Number(_) => {
                 question.accepts(answer)
             }

@@ -37,7 +37,7 @@ use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::host::BrowserHost;
-use crate::protocol::StartRequest;
+use crate::protocol::{StartRequest, Upload};
 use request::{Layout, Request, Scene, Texts};
 pub(crate) use saved_work::run_has_steps;
 
@@ -230,18 +230,12 @@ impl Workbench {
             Request::Read { chapter, finished } => {
                 self.mark_read(&chapter, finished == Some(true))?
             }
-            Request::Share => {
-                self.open.is_playing = false;
-                self.host.show_share_links();
-            }
+            Request::Share => self.share(),
             Request::Stored { name, text, conflict } => {
                 self.host.on_storage_changed(&name, text, conflict);
                 self.follow_file(&name);
             }
-            Request::Import { files } => {
-                self.host.import_uploads(files);
-                self.host.store.changed_names().iter().for_each(|name| self.follow_file(name));
-            }
+            Request::Import { files } => self.import(files),
             Request::Export => self.host.check_export(),
             Request::Contents => self.host.list_contents(),
             Request::RestoreExam { name, part } => {
@@ -249,6 +243,16 @@ impl Workbench {
             }
         }
         Ok(())
+    }
+
+    fn share(&mut self) {
+        self.open.is_playing = false;
+        self.host.show_share_links();
+    }
+
+    fn import(&mut self, files: Vec<Upload>) {
+        self.host.import_uploads(files);
+        self.host.store.changed_names().iter().for_each(|name| self.follow_file(name));
     }
 
     /// Stored answers are graded only while nothing else waits.
