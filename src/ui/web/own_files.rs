@@ -23,6 +23,8 @@ impl BrowserHost {
         match self.storable_text(name, &bytes) {
             // The editor's own manifest is stored already.
             Some(text) if self.store.text(name) == Some(&text) => {}
+            // It may be a dump, whose secrets can be removed only once it has been read.
+            Some(_) if self.is_invalid_manifest(name) => {}
             Some(text) => {
                 self.store.replace_and_keep(&format!("{DASHBOARD_FOLDER}{name}"), &text);
                 self.update_prompt_copy(name);
@@ -31,6 +33,11 @@ impl BrowserHost {
         }
         // Until the next reload, kubectl sends the file as it came.
         self.store.dropped.insert(name.to_owned(), bytes);
+    }
+
+    fn is_invalid_manifest(&self, name: &str) -> bool {
+        classify_manifest_name(name) == Some(true)
+            && load_manifests(&[name], &self.all_sources()).value.is_none()
     }
 
     fn storable_text(&self, name: &str, bytes: &[u8]) -> Option<String> {

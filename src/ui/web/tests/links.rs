@@ -273,6 +273,10 @@ fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
         assert!(exported.contains("name: exported") && !exported.contains(MARKED), "{exported}");
     }
     assert_eq!(TestPage::open(&link).digest(), page.digest());
+
+    let cut_off = format!("{export}  other: [\n");
+    page.send(json!({"add": {"files": [upload_json("cut.yaml", &cut_off)], "purpose": "keep"}}));
+    assert!(page.files.values().all(|text| !text.contains(MARKED)));
 }
 
 #[test]
