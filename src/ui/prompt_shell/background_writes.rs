@@ -37,7 +37,7 @@ fn is_writing(job: &Job) -> bool {
 }
 
 impl Workstation {
-    /// Makes the next polls ask for the clock until every background job has ended or watches.
+    /// Asks the front end to advance the clock until each background job has ended or is only watching.
     pub fn finish_background_writes(&mut self) {
         self.background_wait = BackgroundWait::Requested;
     }

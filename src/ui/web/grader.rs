@@ -100,7 +100,7 @@ impl IncrementalGrader {
         app.news(GradingUpdate::Judging);
         self.is_uncounted |= is_saved;
         self.has_work = has_work(exercise, store);
-        // A file is stored only by checking it, but a journal is stored after each command.
+        // A stored answer implies a check, because checking stores it. A journal does not: every command stores it.
         let was_checked =
             if exercise.incident.is_some() { self.is_requested } else { self.has_work };
         self.is_requested = is_saved || was_checked;

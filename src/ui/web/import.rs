@@ -31,7 +31,7 @@ use crate::workspace::{
 /// The manifest that the page's editor stores.
 const EDITOR_MANIFEST: &str = "manifest.yaml";
 
-/// The name in the workspace of a file that an export has in its hidden folder.
+/// Maps a file under an export's `.prova/` to its name in the workspace. Returns `None` for other files.
 fn hidden_name(name: &str) -> Option<String> {
     let (_, inner) = name.split_once(".prova/").filter(|_| !name.contains("../"))?;
     if let Some(original) = inner.strip_prefix("workspace/") {

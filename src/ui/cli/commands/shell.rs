@@ -80,7 +80,7 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
     let recorded = shell.finish_recording(screen);
     let mut failure = recorded.as_ref().and_then(|recorded| recorded.failure);
     if let Some(file) = recorded.and_then(|recorded| recorded.file.or(resumed)) {
-        // Another file has taken the name meanwhile, and a script must not mistake it for the session.
+        // The session was saved under another name than `--save` gave. Fail, so that a script does not use that file.
         if requested_file(matches).is_some_and(|requested| requested != file) {
             failure = Some(CliExit::Io);
         }
