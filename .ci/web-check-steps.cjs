@@ -107,8 +107,8 @@ async function shell(page, line) {
   await page.locator("#terminal textarea").waitFor({ state: "attached" });
   await page.locator("#terminal textarea").evaluate((field, text) => {
     field.dispatchEvent(Object.assign(new Event("paste"), { clipboardData: { getData: () => text } }));
-  }, `${line}\necho end-$((${number}))\n`);
-  await shows(page, "#terminal [role=log]", `end-${number}`);
+  }, `${line}\necho done-$((${number}))\n`);
+  await shows(page, "#terminal [role=log]", `done-${number}`);
   const lines = await page.locator("#terminal [role=log] > *").allTextContents();
   return lines.slice(lines.findLastIndex((own) => own.endsWith(`$ ${line}`)) + 1).join("\n");
 }
