@@ -16,6 +16,10 @@ use crate::observe::is_system_pod;
 use crate::run::Run;
 use crate::scenario::steps::Action;
 
+use super::check::{Check, CheckContext, Finding};
+
+pub(super) const CHECK: Check = Check { name: "assumptions", find };
+
 const MAX_LISTED_IMAGES: usize = 3;
 
 /// The container waiting reasons that indicate an image pull failure.
@@ -87,7 +91,8 @@ pub enum Assumption {
     ObjectsHaveNominalSize,
 }
 
-pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
+fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
     let untried = crate::final_health::past_failures::untried_cron_jobs(run);
@@ -108,6 +113,7 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(super::load_assumptions::request_costs(run))
         .chain(super::program_findings::assumptions(run))
         .chain(image_assumption(run))
+        .map(Finding::Assumption)
         .collect()
 }
 

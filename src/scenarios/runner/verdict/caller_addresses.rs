@@ -15,9 +15,12 @@ use crate::runtime::ClientAddress;
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::LocalizedText;
 
+use super::check::{Check, CheckContext, Failures, Finding};
 use super::open_questions::object_name;
 use super::program_findings::top_owner;
-use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
+use super::{Assumption, Untested, VerdictCause};
+
+pub(super) const CHECK: Check = Check { name: "caller-addresses", find };
 
 /// A run without expectations is judged by the requests of this last period.
 const FINAL_PERIOD: Span = Span::secs(30);
@@ -106,76 +109,76 @@ fn has_variables(run: &Run, caller: &ObjectKey) -> bool {
         .any(|container| !container.env.is_empty() || !container.env_from.is_empty())
 }
 
-impl Verdict {
-    pub(super) fn doubt_caller_addresses(&mut self, run: &Run) {
-        let (world, mut assumed) = (run.sim().world(), OrderedSet::new());
-        for client in world.clients().iter().map(|traffic| traffic.client()) {
-            let hops: Vec<&ObjectKey> =
-                [&client.service].into_iter().chain(client.through.iter()).collect();
-            for (caller, service) in hops.iter().zip(client.through.iter()) {
-                let Some(address) = world.client_address(&client.name, service) else { continue };
-                let unknown = callers_with_unknown_address(run, caller, address);
-                let (code, text, variable, until) =
-                    if let Some((variable, last)) = &address.unfollowed {
-                        ("address-not-simulated", UNFOLLOWED_ADDRESS, variable.clone(), *last)
-                    } else if unknown.iter().any(|workload| has_changed_variables(run, workload)) {
-                        ("not-in-dump", OMITTED_ADDRESS, Str::default(), run.now())
-                    } else {
-                        let is_unknown = address.variable.is_none() || !unknown.is_empty();
-                        if is_unknown && has_variables(run, caller) {
-                            assumed.insert(service.clone());
-                        }
-                        continue;
-                    };
-                // Once only the old address is retired, the simulated requests fail although the real ones may not.
-                let has_pods = |hop: &ObjectKey| {
-                    run.seen()
-                        .is_some_and(|seen| !seen.model.pods_of(Kind::Service, hop).is_empty())
-                };
-                let is_retired = (address.missing.is_some() || !has_pods(service))
-                    && hops.iter().all(|hop| *hop == service || has_pods(hop));
-                let name = object_name(Kind::Service, service);
-                let args =
-                    [("client", client.name.as_str()), ("variable", &variable), ("service", &name)];
-                let found = Untested::new(code, |lang| text.fill(lang, &args)).about(caller);
-                self.doubt_requests(run, (&client.name, until), is_retired, found);
-            }
-        }
-        if !assumed.is_empty() {
-            self.assumptions
-                .insert(0, Assumption::ServicesAreCalled(assumed.into_iter().collect()));
-        }
-    }
-
-    /// Adds `found` if the verdict depends on a client's requests up to `until`.
-    fn doubt_requests(
-        &mut self,
-        run: &Run,
-        (client, until): (&Str, SimTime),
-        doubts_failures: bool,
-        found: Untested,
-    ) {
-        let expectations = &run.plan().expect;
-        let is_affected = |expected: &Expectation| {
-            let Expectation::Requests(check) = expected else {
-                return matches!(expected, Expectation::Upkeep(_));
+fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let world = run.sim().world();
+    let mut assumed = OrderedSet::new();
+    let mut findings = Vec::new();
+    for client in world.clients().iter().map(|traffic| traffic.client()) {
+        let hops: Vec<&ObjectKey> =
+            [&client.service].into_iter().chain(client.through.iter()).collect();
+        for (caller, service) in hops.iter().zip(client.through.iter()) {
+            let Some(address) = world.client_address(&client.name, service) else { continue };
+            let unknown = callers_with_unknown_address(run, caller, address);
+            let (code, text, variable, until) = if let Some((variable, last)) = &address.unfollowed
+            {
+                ("address-not-simulated", UNFOLLOWED_ADDRESS, variable.clone(), *last)
+            } else if unknown.iter().any(|workload| has_changed_variables(run, workload)) {
+                ("not-in-dump", OMITTED_ADDRESS, Str::default(), run.now())
+            } else {
+                let is_unknown = address.variable.is_none() || !unknown.is_empty();
+                if is_unknown && has_variables(run, caller) {
+                    assumed.insert(service.clone());
+                }
+                continue;
             };
-            check.traffic.as_ref().is_none_or(|name| name.value == client.as_str())
-                && SimTime::ZERO + check.from.value.0 <= until
-        };
-        let is_judged = run.plan().expects_health && run.now().since(until) <= FINAL_PERIOD
-            || expectations.iter().any(|expected| is_affected(&expected.value));
-        if !is_judged {
-            return;
+            if !depends_on_requests(run, &client.name, until) {
+                continue;
+            }
+
+            // Once only the old address is retired, the simulated requests fail although the real ones may not.
+            let has_pods = |hop: &ObjectKey| {
+                run.seen().is_some_and(|seen| !seen.model.pods_of(Kind::Service, hop).is_empty())
+            };
+            let is_retired = (address.missing.is_some() || !has_pods(service))
+                && hops.iter().all(|hop| *hop == service || has_pods(hop));
+            let name = object_name(Kind::Service, service);
+            let args =
+                [("client", client.name.as_str()), ("variable", &variable), ("service", &name)];
+            let found = Untested::new(code, |lang| text.fill(lang, &args)).about(caller);
+            if is_retired {
+                findings.push(Finding::Downgrade(request_failures(cx, &client.name, until)));
+            }
+            findings.push(Finding::untested(found));
         }
-        if doubts_failures {
-            self.doubt(|cause| {
-                let VerdictCause::Expectation(number) = cause else {
-                    return matches!(cause, VerdictCause::Host(HostFailure::Client { name, .. }) if name == client);
-                };
-                expectations.get(*number).is_some_and(|expected| is_affected(&expected.value))
-            });
-        }
-        self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
     }
+    if !assumed.is_empty() {
+        let services = assumed.into_iter().collect();
+        findings.push(Finding::LeadingAssumption(Assumption::ServicesAreCalled(services)));
+    }
+    findings
+}
+
+/// Whether an expectation reads requests that a client sent up to `until`.
+fn reads_requests(expected: &Expectation, client: &Str, until: SimTime) -> bool {
+    let Expectation::Requests(check) = expected else {
+        return matches!(expected, Expectation::Upkeep(_));
+    };
+    check.traffic.as_ref().is_none_or(|name| name.value == client.as_str())
+        && SimTime::ZERO + check.from.value.0 <= until
+}
+
+fn depends_on_requests(run: &Run, client: &Str, until: SimTime) -> bool {
+    run.plan().expects_health && run.now().since(until) <= FINAL_PERIOD
+        || run.plan().expect.iter().any(|expected| reads_requests(&expected.value, client, until))
+}
+
+fn request_failures(cx: &CheckContext<'_>, client: &Str, until: SimTime) -> Failures {
+    cx.failures(|cause| {
+        let VerdictCause::Expectation(number) = cause else {
+            return matches!(cause, VerdictCause::Host(HostFailure::Client { name, .. }) if name == client);
+        };
+        let expected = cx.run.plan().expect.get(*number);
+        expected.is_some_and(|expected| reads_requests(&expected.value, client, until))
+    })
 }

@@ -7,7 +7,12 @@ use crate::final_health::dump_baseline::dumped;
 use crate::run::Run;
 use crate::simulation_texts::LocalizedText;
 
-use super::{Assumption, Verdict};
+use super::check::{Check, CheckContext, Finding};
+use super::{Assumption, Untested};
+
+pub(super) const SCENARIO_CHECK: Check = Check { name: "changed-policies", find: assume_harmless };
+pub(super) const MANIFEST_CHECK: Check =
+    Check { name: "changed-policies", find: make_inconclusive };
 
 const POLICY_CHANGED: LocalizedText = LocalizedText {
     tr: "{object} eklendi, değişti ya da silindi; seçtiği podların hangi bağlantılara gerek duyduğu dökümden anlaşılmıyor. Bu bağlantıları senaryoda `traffic` ile sınayın",
@@ -64,17 +69,17 @@ fn changed_policies(run: &Run) -> Vec<ObjectKey> {
     changed
 }
 
-impl Verdict {
-    /// Reports the changed policies. They make a pass without expectations inconclusive, and are an assumption of any
-    /// other pass.
-    pub(super) fn doubt_changed_policies(&mut self, run: &Run) {
-        let changed = changed_policies(run);
-        if run.plan().expects_health {
-            for policy in &changed {
-                self.add_question("not-in-dump", POLICY_CHANGED, (Kind::NetworkPolicy, policy));
-            }
-        } else if !changed.is_empty() {
-            self.assumptions.insert(0, Assumption::PoliciesBlockNoCall(changed));
-        }
+fn assume_harmless(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let changed = changed_policies(cx.run);
+    if changed.is_empty() {
+        return Vec::new();
     }
+    vec![Finding::LeadingAssumption(Assumption::PoliciesBlockNoCall(changed))]
+}
+
+fn make_inconclusive(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let describe = |key: &ObjectKey| {
+        Untested::of_object("not-in-dump", POLICY_CHANGED, Kind::NetworkPolicy, key)
+    };
+    changed_policies(cx.run).iter().map(describe).map(Finding::untested).collect()
 }

@@ -20,11 +20,15 @@ use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::simulation_texts::LocalizedText;
 
+use super::Untested;
+use super::check::{Check, CheckContext, Finding};
 use super::data_locations::{DataLocation, DataVolume, data_locations, may_run_server};
 use super::dump_changes::{indexed_containers, is_judged};
 use super::open_questions::object_name;
 use super::program_findings::top_owner;
-use super::{Untested, Verdict, VerdictCause, VerdictStatus};
+
+pub(super) const SCENARIO_CHECK: Check = Check { name: "claim-data", find: check_scenario };
+pub(super) const MANIFEST_CHECK: Check = Check { name: "claim-data", find: check_manifests };
 
 const VERSION_CHANGED: LocalizedText = LocalizedText {
     tr: "{object}: {volume} üzerindeki verileri {old} yazdı; {new} bunları okuyamayabilir. Sürüm geçişini birimin bir kopyasında, gerçek programla deneyin",
@@ -61,7 +65,7 @@ struct Writer {
 }
 
 #[derive(Clone, Debug)]
-struct Finding {
+struct DataRisk {
     text: LocalizedText,
     volume: DataVolume,
     /// The old and the new image, for the message.
@@ -85,9 +89,9 @@ pub(crate) struct DataHistory {
     running_servers: OrderedSet<Uid>,
     /// The directories that several ready pods of the dump have open, which shows that their program allows it.
     shared_in_dump: OrderedSet<DataLocation>,
-    changed_databases: OrderedMap<WorkloadId, Finding>,
-    shared_data: OrderedMap<WorkloadId, Finding>,
-    moved_data: OrderedMap<WorkloadId, Finding>,
+    changed_databases: OrderedMap<WorkloadId, DataRisk>,
+    shared_data: OrderedMap<WorkloadId, DataRisk>,
+    moved_data: OrderedMap<WorkloadId, DataRisk>,
 }
 
 impl DataHistory {
@@ -139,14 +143,14 @@ impl DataHistory {
                 let user = index.secured(&pod.spec, "runAsUser").cloned();
                 let change =
                     self.start(catalog, location, Writer { image: container.image.clone(), user });
-                if let Some(finding) = change.filter(|_| !is_dumped) {
-                    self.changed_databases.entry(workload.clone()).or_insert(finding);
+                if let Some(risk) = change.filter(|_| !is_dumped) {
+                    self.changed_databases.entry(workload.clone()).or_insert(risk);
                 }
             }
             if is_database && may_run_server(catalog, container) {
                 for location in locations.iter().filter(|location| !location.has_sub_path_expr) {
-                    if let Some(finding) = self.open(location, pod, is_dumped) {
-                        self.shared_data.entry(workload.clone()).or_insert(finding);
+                    if let Some(risk) = self.open(location, pod, is_dumped) {
+                        self.shared_data.entry(workload.clone()).or_insert(risk);
                     }
                 }
             }
@@ -163,22 +167,22 @@ impl DataHistory {
         if first.is_empty() && !with_data.is_empty() {
             self.first_locations.insert(id, with_data);
         } else if let Some(lost) = first.iter().find(|old| !is_dumped && !all.contains(old)) {
-            let finding = Finding {
+            let risk = DataRisk {
                 text: DATA_MOVED,
                 volume: lost.volume.clone(),
                 images: Default::default(),
             };
-            self.moved_data.entry(workload).or_insert(finding);
+            self.moved_data.entry(workload).or_insert(risk);
         }
     }
 
-    /// Records that a database has started on some data. Returns a finding if it may be unable to read that.
+    /// Records that a database has started on some data. Returns a risk if it may be unable to read that.
     fn start(
         &mut self,
         catalog: &Catalog,
         location: &DataLocation,
         new: Writer,
-    ) -> Option<Finding> {
+    ) -> Option<DataRisk> {
         let (image, user) = (new.image.clone(), new.user.clone());
         let old = self.writers.insert(location.clone(), new)?;
         let text = if !can_read_data_of(catalog, &image, &old.image) {
@@ -188,13 +192,13 @@ impl DataHistory {
         } else {
             return None;
         };
-        Some(Finding { text, volume: location.volume.clone(), images: [old.image, image] })
+        Some(DataRisk { text, volume: location.volume.clone(), images: [old.image, image] })
     }
 
-    /// Records that a pod's server has opened a directory. Returns a finding if another pod's server has it open.
+    /// Records that a pod's server has opened a directory. Returns a risk if another pod's server has it open.
     ///
     /// Source: kubernetes.io/docs/tasks/run-application/run-single-instance-stateful-application, "Updating".
-    fn open(&mut self, location: &DataLocation, pod: &Pod, is_dumped: bool) -> Option<Finding> {
+    fn open(&mut self, location: &DataLocation, pod: &Pod, is_dumped: bool) -> Option<DataRisk> {
         let uid = pod.metadata.uid;
         self.running_servers.insert(uid);
         let previous = self.servers.insert(location.clone(), uid)?;
@@ -206,7 +210,7 @@ impl DataHistory {
             self.shared_in_dump.insert(location.clone());
             return None;
         }
-        Some(Finding {
+        Some(DataRisk {
             text: DATA_SHARED,
             volume: location.volume.clone(),
             images: Default::default(),
@@ -223,46 +227,52 @@ impl DataHistory {
     }
 }
 
-impl Verdict {
-    pub(super) fn doubt_claim_data(&mut self, run: &Run) {
-        let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
-            return;
-        };
-        let (model, mut history) = (&observation.model, run.replays.data_history.clone());
-        history.read_facts(run);
-        // A large cluster keeps no history of single pods, so the final state must show which ones stopped or started.
-        let running = model.of::<Pod>().filter(|pod| may_have_files_open(pod));
-        history.running_servers = running
-            .map(|pod| pod.metadata.uid)
-            .filter(|uid| history.running_servers.contains(uid))
-            .collect();
-        for object in model.all(Kind::Pod) {
-            history.add(run, object, false);
-        }
-        for (code, findings) in [
-            ("database-changed", &history.changed_databases),
-            ("data-shared", &history.shared_data),
-        ] {
-            for (id, finding) in findings.iter().filter(|(id, _)| is_judged(run, id)) {
-                self.add_finding(code, id, finding);
-            }
-        }
-        // A workload without its data is still ready, so moved data changes the result of no expectation.
-        if run.plan().expects_health {
-            for (id, finding) in &history.moved_data {
-                self.add_finding("data-moved", id, finding);
-            }
-        }
-    }
+/// A workload without its data is still ready, so moved data changes the result of no expectation.
+fn check_scenario(cx: &CheckContext<'_>) -> Vec<Finding> {
+    unreadable_data(cx.run, &final_history(cx.run))
+}
 
-    fn add_finding(&mut self, code: &'static str, id: &WorkloadId, finding: &Finding) {
-        let args = [
-            ("object", object_name(id.0, &id.1)),
-            ("volume", finding.volume.name()),
-            ("old", finding.images[0].to_string()),
-            ("new", finding.images[1].to_string()),
-        ];
-        let found = Untested::new(code, |lang| finding.text.fill(lang, &args)).about(&id.1);
-        self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
+fn check_manifests(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let history = final_history(cx.run);
+    let mut findings = unreadable_data(cx.run, &history);
+    findings.extend(history.moved_data.iter().map(|(id, risk)| report("data-moved", id, risk)));
+    findings
+}
+
+fn final_history(run: &Run) -> DataHistory {
+    let Some(observation) = run.seen() else { return DataHistory::default() };
+    let (model, mut history) = (&observation.model, run.replays.data_history.clone());
+    history.read_facts(run);
+    // A large cluster keeps no history of single pods, so the final state must show which ones stopped or started.
+    let running = model.of::<Pod>().filter(|pod| may_have_files_open(pod));
+    history.running_servers = running
+        .map(|pod| pod.metadata.uid)
+        .filter(|uid| history.running_servers.contains(uid))
+        .collect();
+    for object in model.all(Kind::Pod) {
+        history.add(run, object, false);
     }
+    history
+}
+
+fn unreadable_data(run: &Run, history: &DataHistory) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (code, risks) in
+        [("database-changed", &history.changed_databases), ("data-shared", &history.shared_data)]
+    {
+        for (id, risk) in risks.iter().filter(|(id, _)| is_judged(run, id)) {
+            findings.push(report(code, id, risk));
+        }
+    }
+    findings
+}
+
+fn report(code: &'static str, id: &WorkloadId, risk: &DataRisk) -> Finding {
+    let args = [
+        ("object", object_name(id.0, &id.1)),
+        ("volume", risk.volume.name()),
+        ("old", risk.images[0].to_string()),
+        ("new", risk.images[1].to_string()),
+    ];
+    Finding::untested(Untested::new(code, |lang| risk.text.fill(lang, &args)).about(&id.1))
 }

@@ -16,9 +16,12 @@ use crate::scenario::Plan;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::{Run, RunOptions, Variation};
 
+use super::check::{Check, CheckContext, Finding};
 use super::claim_data::DataHistory;
 use super::program_findings::subject_of_cause;
 use super::{Verdict, VerdictCause, VerdictStatus};
+
+pub(super) const PULL_TIMES: Check = Check { name: "pull-times", find: pull_times };
 
 /// How far an exit may shift in a replay and still count as the same one.
 const TIME_MARGIN: Span = Span::secs(15);
@@ -140,23 +143,21 @@ fn replay_restarts(run: &Run, restarted: &[(ObjectId, &Pod)]) -> Vec<ObjectId> {
 }
 
 /// Makes a missed deadline inconclusive if the workload does not fail when guessed pulls take no time.
-pub(super) fn doubt_pull_times(verdict: &mut Verdict, run: &Run) {
-    let Some(observation) = run.seen().filter(|_| run.plan().expects_health && run.is_over())
-    else {
-        return;
-    };
+fn pull_times(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let Some(observation) = run.seen().filter(|_| run.is_over()) else { return Vec::new() };
     let failed = |verdict: &Verdict| -> Vec<_> {
         let reasons =
             verdict.reasons.iter().filter(|reason| reason.status == VerdictStatus::Failed);
         reasons.filter_map(|reason| subject_of_cause(run, &reason.cause)).collect()
     };
-    let mut late = failed(verdict);
+    let mut late = failed(&cx.earlier);
     late.retain(|workload| observation.outcomes.timed_out.contains_key(workload));
     if late.is_empty()
         || run.replays.inherited.is_some()
         || INSTANT_PULLS.iter().all(|(name, _)| run.plan().cluster.settings.contains_key(*name))
     {
-        return;
+        return Vec::new();
     }
     let certain = cached(&run.replays.certain_failures, run, || {
         let mut plan = Plan { until: run.now(), ..Plan::clone(run.plan()) };
@@ -169,11 +170,14 @@ pub(super) fn doubt_pull_times(verdict: &mut Verdict, run: &Run) {
         replay.replays = VerdictReplays { inherited: Some(Vec::new()), ..run.replays.start() };
         failed(&play_to_end(replay).report().verdict)
     });
+    let mut findings = Vec::new();
     for workload in late.iter().filter(|workload| !certain.contains(workload)) {
-        verdict.doubt(|cause| subject_of_cause(run, cause).as_ref() == Some(workload));
+        let failures = cx.failures(|cause| subject_of_cause(run, cause).as_ref() == Some(workload));
         let caveat = Caveat::about(workload, PULL_TIME_FIELD, CaveatKind::Fails);
-        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+        findings.push(Finding::Downgrade(failures));
+        findings.push(Finding::inconclusive(VerdictCause::Caveat(caveat)));
     }
+    findings
 }
 
 /// The field of the caveat about a guessed pull time.

@@ -1,5 +1,5 @@
-//! Doubts a run for what has changed since its cluster dump, where only something that the dump omits could tell
-//! whether the change works. No rule predicts what an omitted value holds.
+//! Makes a run inconclusive if a workload has changed since the cluster dump, and only something that the dump omits
+//! could tell whether the change works. No rule predicts what an omitted value holds.
 
 use serde_json::Value;
 
@@ -17,8 +17,11 @@ use crate::simulation_texts::LocalizedText;
 use crate::wire::cri::ContainerIndex;
 use crate::wire::process_messages::referenced_objects;
 
+use super::check::{Check, CheckContext, Finding};
 use super::open_questions::object_name;
-use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
+use super::{Assumption, Untested, lost_sources};
+
+pub(super) const CHECK: Check = Check { name: "changed-workloads", find };
 
 const PRIVILEGES_CHANGED: LocalizedText = LocalizedText {
     tr: "{object}: {field} değişti; programın bu ayarla çalışıp çalışmayacağı dökümden anlaşılmıyor, çünkü bağladığı {source} içeriği dökümde yok. Onu bildirim dosyalarına ekleyin",
@@ -90,42 +93,35 @@ impl DumpedWorkload<'_> {
     }
 }
 
-impl Verdict {
-    pub(super) fn doubt_changes_since_dump(&mut self, run: &Run) {
-        let (Some(dump), Some(seen)) = (&run.plan().cluster.snapshot, run.seen()) else { return };
-        if self.status == VerdictStatus::Failed {
-            return;
-        }
-        for object in dump.objects.iter().filter(|object| object.meta().controller().is_none()) {
-            let id = (object.kind(), object.key());
-            let current = seen.model.get(id.0, &id.1).and_then(|current| current.pod_spec());
-            let Some((before, after)) = object.pod_spec().zip(current) else { continue };
-            let workload = DumpedWorkload { id, before, after };
-            self.doubt_lost_sources(run, &workload);
-            self.doubt_changed_privileges(run, &workload);
-        }
-        if self.status == VerdictStatus::Passed {
-            self.doubt_lost_services(run);
-            self.doubt_changed_policies(run);
-        }
+fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let (Some(dump), Some(seen)) = (&run.plan().cluster.snapshot, run.seen()) else {
+        return Vec::new();
+    };
+    let mut found = Vec::new();
+    for object in dump.objects.iter().filter(|object| object.meta().controller().is_none()) {
+        let id = (object.kind(), object.key());
+        let current = seen.model.get(id.0, &id.1).and_then(|current| current.pod_spec());
+        let Some((before, after)) = object.pod_spec().zip(current) else { continue };
+        let workload = DumpedWorkload { id, before, after };
+        found.extend(lost_sources::find(run, &workload));
+        found.extend(changed_privileges(run, &workload));
     }
+    found.into_iter().map(Finding::untested).collect()
+}
 
-    fn doubt_changed_privileges(&mut self, run: &Run, workload: &DumpedWorkload<'_>) {
-        let changed = workload.containers().find_map(|[_, container]| {
-            Some((workload.changed_privilege(container)?, workload.omitted_mount(run, container)?))
-        });
-        let Some((field, (kind, key))) = changed.filter(|_| is_judged(run, &workload.id)) else {
-            return;
-        };
-        let args = [
-            ("object", object_name(workload.id.0, &workload.id.1)),
-            ("field", field.to_owned()),
-            ("source", object_name(kind, &key)),
-        ];
-        let found = Untested::new("not-in-dump", |lang| PRIVILEGES_CHANGED.fill(lang, &args))
-            .about(&workload.id.1);
-        self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
-    }
+fn changed_privileges(run: &Run, workload: &DumpedWorkload<'_>) -> Option<Untested> {
+    let changed = workload.containers().find_map(|[_, container]| {
+        Some((workload.changed_privilege(container)?, workload.omitted_mount(run, container)?))
+    });
+    let (field, (kind, key)) = changed.filter(|_| is_judged(run, &workload.id))?;
+    let args = [
+        ("object", object_name(workload.id.0, &workload.id.1)),
+        ("field", field.to_owned()),
+        ("source", object_name(kind, &key)),
+    ];
+    let found = Untested::new("not-in-dump", |lang| PRIVILEGES_CHANGED.fill(lang, &args));
+    Some(found.about(&workload.id.1))
 }
 
 /// The applied objects that the dump has without a last-applied annotation. kubectl removes none of their fields,

@@ -38,18 +38,19 @@ use object_history::ObjectHistory;
 pub use permissions::find_unknown_permission;
 use predicates::{Period, PredicateInputs, check_reason};
 
-/// Returns the first problem found in each expectation, such as a name that matched no object.
+/// Returns the first problem found in each expectation, such as a name that matched no object. A problem without a
+/// source location gets that of its expectation.
 pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
-    // Skip runs of plain manifests. Their expectations are derived from their objects, so they cannot contain
-    // a wrong name.
-    let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().expects_health) else {
-        return Vec::new();
-    };
+    let Some(history) = ObjectHistory::new(run) else { return Vec::new() };
     let all = run.plan().expect.iter().zip(outcomes).enumerate();
-    all.filter_map(|(number, (Spanned { value: expectation, .. }, outcome))| {
+    all.filter_map(|(number, (Spanned { value: expectation, span }, outcome))| {
+        let locate = |found: Untested| {
+            let span = found.span.unwrap_or(*span);
+            found.of_expectation(number).at(span)
+        };
         let ExpectationOutcome::Held(met_at) = outcome else {
             let found = check_failure((number, expectation), &history)?;
-            return Some(found.of_expectation(number));
+            return Some(locate(found));
         };
         let found = check_window(expectation, run)
             .or_else(|| impossible_values::check(expectation, &history))
@@ -60,7 +61,7 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
         // Unknown objects and overdue clients are already reported with their own verdict causes.
         let is_reported = unknown_objects::find_in_expectation(expectation, run).is_some()
             || pending_requests::find_overdue_client(expectation, run).is_some();
-        (!is_reported).then(|| found.of_expectation(number))
+        (!is_reported).then(|| locate(found))
     })
     .collect()
 }

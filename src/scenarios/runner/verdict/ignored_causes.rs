@@ -32,11 +32,11 @@ fn object_of_cause(cause: &VerdictCause) -> Option<ObjectKey> {
     }
 }
 
-impl Verdict {
-    pub(super) fn ignores(&self, cause: &VerdictCause) -> bool {
-        object_of_cause(cause).is_some_and(|key| is_ignored(&self.ignored_names, &key))
-    }
+pub(super) fn is_ignored_cause(ignored_names: &[String], cause: &VerdictCause) -> bool {
+    object_of_cause(cause).is_some_and(|key| is_ignored(ignored_names, &key))
+}
 
+impl Verdict {
     /// The names to pass to `--ignore` to exclude the objects that make the verdict inconclusive.
     #[doc(hidden)]
     pub fn names_to_ignore(&self) -> OrderedSet<String> {

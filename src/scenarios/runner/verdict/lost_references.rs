@@ -10,8 +10,11 @@ use crate::run::Run;
 use crate::scenario::dump::collect_config_refs;
 use crate::simulation_texts::LocalizedText;
 
+use super::Untested;
+use super::check::{Check, CheckContext, Finding};
 use super::open_questions::object_name;
-use super::{Untested, Verdict, VerdictCause, VerdictStatus};
+
+pub(super) const CHECK: Check = Check { name: "lost-references", find };
 
 const OBJECT_LOST: LocalizedText = LocalizedText {
     tr: "{object}: yeni podları {source} nesnesine gerek duyacak, ama bu nesne silindi. Silinen nesneyi geri getirin ya da pod şablonundan çıkarın",
@@ -51,28 +54,26 @@ fn find_loss<'k>(
     (!is_placeholder(current.meta())).then_some((KEY_LOST, lost.as_str()))
 }
 
-impl Verdict {
-    pub(super) fn add_lost_references(&mut self, run: &Run) {
-        let Some(observation) = run.seen().filter(|_| self.status == VerdictStatus::Passed) else {
-            return;
-        };
-        let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::CronJob];
-        for workload in kinds.into_iter().flat_map(|kind| observation.model.all(kind)) {
-            let desired = workload.replicas().or_else(|| Some(workload.progress()?.wanted));
-            let Some(spec) = workload.pod_spec().filter(|_| desired != Some(0)) else { continue };
-            let mut references = OrderedMap::new();
-            collect_config_refs(spec, &workload.meta().namespace, &mut references);
-            let loss =
-                references.iter().find_map(|(id, keys)| Some((id, find_loss(run, id, keys)?)));
-            let Some((source, (text, key))) = loss else { continue };
-            let args = [
-                ("object", object_name(workload.kind(), &workload.key())),
-                ("source", object_name(source.0, &source.1)),
-                ("key", key.to_owned()),
-            ];
-            let found = Untested::new("reference-lost", |lang| text.fill(lang, &args))
-                .about(&workload.key());
-            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
-        }
+fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let Some(observation) = cx.kubernetes() else { return Vec::new() };
+    let mut findings = Vec::new();
+    let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::CronJob];
+    for workload in kinds.into_iter().flat_map(|kind| observation.model.all(kind)) {
+        let desired = workload.replicas().or_else(|| Some(workload.progress()?.wanted));
+        let Some(spec) = workload.pod_spec().filter(|_| desired != Some(0)) else { continue };
+        let mut references = OrderedMap::new();
+        collect_config_refs(spec, &workload.meta().namespace, &mut references);
+        let loss =
+            references.iter().find_map(|(id, keys)| Some((id, find_loss(cx.run, id, keys)?)));
+        let Some((source, (text, key))) = loss else { continue };
+        let args = [
+            ("object", object_name(workload.kind(), &workload.key())),
+            ("source", object_name(source.0, &source.1)),
+            ("key", key.to_owned()),
+        ];
+        let found =
+            Untested::new("reference-lost", |lang| text.fill(lang, &args)).about(&workload.key());
+        findings.push(Finding::untested(found));
     }
+    findings
 }

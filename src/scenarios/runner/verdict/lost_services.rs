@@ -7,7 +7,11 @@ use crate::kernel::OrderedSet;
 use crate::run::Run;
 use crate::simulation_texts::LocalizedText;
 
-use super::{Assumption, Verdict};
+use super::check::{Check, CheckContext, Finding};
+use super::{Assumption, Untested};
+
+pub(super) const SCENARIO_CHECK: Check = Check { name: "lost-services", find: assume_harmless };
+pub(super) const MANIFEST_CHECK: Check = Check { name: "lost-services", find: make_inconclusive };
 
 const SERVICE_LOST: LocalizedText = LocalizedText {
     tr: "{object} silindi, bir portunu yitirdi ya da hazır podu kalmadı; onu hangi programların çağırdığı dökümden anlaşılmıyor",
@@ -63,17 +67,16 @@ fn lost_services(run: &Run) -> Vec<ObjectKey> {
     lost.map(|service| service.metadata.key()).collect()
 }
 
-impl Verdict {
-    /// Reports the Services that were lost since the cluster dump. They make a pass without expectations
-    /// inconclusive, and are an assumption of any other pass.
-    pub(super) fn doubt_lost_services(&mut self, run: &Run) {
-        let lost = lost_services(run);
-        if run.plan().expects_health {
-            for service in &lost {
-                self.add_question("not-in-dump", SERVICE_LOST, (Kind::Service, service));
-            }
-        } else if !lost.is_empty() {
-            self.assumptions.insert(0, Assumption::LostServicesAreUnused(lost));
-        }
+fn assume_harmless(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let lost = lost_services(cx.run);
+    if lost.is_empty() {
+        return Vec::new();
     }
+    vec![Finding::LeadingAssumption(Assumption::LostServicesAreUnused(lost))]
+}
+
+fn make_inconclusive(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let describe =
+        |key: &ObjectKey| Untested::of_object("not-in-dump", SERVICE_LOST, Kind::Service, key);
+    lost_services(cx.run).iter().map(describe).map(Finding::untested).collect()
 }

@@ -8,7 +8,7 @@ use crate::final_health::dump_baseline::dumped;
 use crate::run::Run;
 use crate::simulation_texts::LocalizedText;
 
-use super::Verdict;
+use super::Untested;
 use super::dump_changes::{DumpedWorkload, is_judged};
 
 const SOURCE_LOST: LocalizedText = LocalizedText {
@@ -40,14 +40,16 @@ fn lost_sources(run: &Run, namespace: &Str, [old, new]: [&Container; 2]) -> Vec<
     omitted.iter().filter_map(source_id).filter(|id| !kept.contains(id)).collect()
 }
 
-impl Verdict {
-    /// Reports each source that a container of the workload has lost.
-    pub(super) fn doubt_lost_sources(&mut self, run: &Run, workload: &DumpedWorkload<'_>) {
-        for containers in workload.containers() {
-            let lost = lost_sources(run, &workload.id.1.namespace, containers);
-            for (kind, key) in lost.into_iter().filter(|_| is_judged(run, &workload.id)) {
-                self.add_question_of(&workload.id.1, "not-in-dump", SOURCE_LOST, (kind, &key));
-            }
+/// Reports each source that a container of the workload has lost.
+pub(super) fn find(run: &Run, workload: &DumpedWorkload<'_>) -> Vec<Untested> {
+    let mut found = Vec::new();
+    for containers in workload.containers() {
+        let lost = lost_sources(run, &workload.id.1.namespace, containers);
+        for (kind, key) in lost.into_iter().filter(|_| is_judged(run, &workload.id)) {
+            found.push(
+                Untested::of_object("not-in-dump", SOURCE_LOST, kind, &key).about(&workload.id.1),
+            );
         }
     }
+    found
 }

@@ -4,11 +4,15 @@ use crate::api::Kind;
 use crate::api::command_failure::ErrorDetail;
 use crate::final_health::CommandFailure;
 use crate::final_health::dump_baseline::dump_omits;
+use crate::final_health::failed_commands::failures_with_errors;
 use crate::observe::FactKind;
 use crate::run::Run;
 use crate::simulation_texts::LocalizedText;
 
-use super::{Untested, Verdict, VerdictCause, VerdictStatus};
+use super::check::{Check, CheckContext, Finding};
+use super::{Untested, VerdictCause};
+
+pub(super) const FAILED_COMMANDS: Check = Check { name: "failed-commands", find };
 
 const KIND_OMITTED: LocalizedText = LocalizedText {
     tr: "dökümde hiç {kind} nesnesi yok; bu yüzden komutun kümenizde de başarısız olup olmayacağı bilinmiyor ({error}). Bu türü döküme ekleyin",
@@ -31,14 +35,11 @@ fn omitted_kind(run: &Run, error: &ErrorDetail) -> Option<Kind> {
     (dump_omits(run, kind) && !has_existed && kind != Kind::Namespace).then_some(kind)
 }
 
-impl Verdict {
-    /// Fails the run, unless the dump's omissions explain every error of the command.
-    pub(super) fn add_failed_command(
-        &mut self,
-        run: &Run,
-        failure: CommandFailure,
-        errors: &[ErrorDetail],
-    ) {
+/// Fails the run for each failed command, unless the dump's omissions explain all its errors.
+fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let mut findings = Vec::new();
+    for (failure, errors) in failures_with_errors(run) {
         if let CommandFailure::Answer(error) = &failure
             && let Some(kinds) =
                 errors.iter().map(|error| omitted_kind(run, error)).collect::<Option<Vec<_>>>()
@@ -46,9 +47,10 @@ impl Verdict {
         {
             let args = [("kind", kind.name()), ("error", error.as_str())];
             let found = Untested::new("not-in-dump", |lang| KIND_OMITTED.fill(lang, &args));
-            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
+            findings.push(Finding::untested(found));
         } else {
-            self.add_reason(VerdictStatus::Failed, VerdictCause::Command(failure));
+            findings.push(Finding::failure(VerdictCause::Command(failure)));
         }
     }
+    findings
 }

@@ -15,8 +15,7 @@ use crate::final_health::liveness_probes::{
 };
 use crate::final_health::ports::PortEvidence;
 use crate::final_health::{
-    FinalHealth, FinalStateIndex, is_top_level, is_unchanged_since_dump, root_owner,
-    was_failing_in_dump,
+    FinalStateIndex, is_top_level, is_unchanged_since_dump, root_owner, was_failing_in_dump,
 };
 use crate::kernel::OrderedMap;
 use crate::observe::{CommittedState, Observation};
@@ -24,7 +23,13 @@ use crate::run::Run;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::simulation_texts::{Key as _, LocalizedText, texts};
 
-use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
+use super::check::{Check, CheckContext, Finding};
+use super::{Assumption, Untested, VerdictCause};
+
+pub(super) const UNCERTAIN_PORTS: Check = Check { name: "uncertain-ports", find: uncertain_ports };
+pub(super) const PROBE_ERRORS: Check = Check { name: "probe-errors", find: probe_errors };
+pub(super) const UNFINISHED_WORKLOADS: Check =
+    Check { name: "unfinished-workloads", find: unfinished_workloads };
 
 const HELD: LocalizedText = LocalizedText {
     tr: "{object}: {field} yüzünden pod şablonu bütün podlarda denenmedi",
@@ -86,77 +91,62 @@ impl JobQuestion {
     }
 }
 
-impl Verdict {
-    /// Makes the verdict inconclusive for each port that is probably closed. For a port that is merely
-    /// undeclared, records the assumption that it responds.
-    pub(super) fn add_uncertain_ports(&mut self, health: &FinalHealth) {
-        for port in &health.uncertain_ports {
-            let id = (Kind::Service, port.service.clone());
-            if port.evidence == PortEvidence::Undeclared {
-                let request = format!("{}:{}", port.service.name, port.port);
-                let guesses = vec![Guess::new(GuessKind::Response, &request)];
-                self.assumptions.push(Assumption::ProgramsBehave {
-                    kind: id.0,
-                    key: id.1,
-                    guesses,
-                });
-            } else {
-                let field = format!("spec.ports[].targetPort ({})", port.target);
-                let caveat = Caveat::about(&id, &field, CaveatKind::Closed);
-                self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
-            }
+/// Makes the verdict inconclusive for each port that is probably closed. For a port that is merely
+/// undeclared, records the assumption that it responds.
+fn uncertain_ports(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for port in &cx.health().uncertain_ports {
+        let (kind, key) = (Kind::Service, port.service.clone());
+        if port.evidence == PortEvidence::Undeclared {
+            let request = format!("{}:{}", port.service.name, port.port);
+            let guesses = vec![Guess::new(GuessKind::Response, &request)];
+            findings.push(Finding::Assumption(Assumption::ProgramsBehave { kind, key, guesses }));
+        } else {
+            let field = format!("spec.ports[].targetPort ({})", port.target);
+            let caveat = Caveat::about(&(kind, key), &field, CaveatKind::Closed);
+            findings.push(Finding::inconclusive(VerdictCause::Caveat(caveat)));
         }
     }
+    findings
+}
 
-    /// Unless the verdict has failed, marks it inconclusive for each workload with a liveness probe that cannot run.
-    /// This applies with expectations too, because the pod then stays ready whatever its program does.
-    pub(super) fn add_probe_errors(&mut self, run: &Run) {
-        let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
-            return;
-        };
-        let findings =
-            container_findings(&observation.model, "probe-error", UNKNOWN_PROBE_PORT, |pod| {
-                Some(container_with_unknown_probe_port(run, pod)?.name.clone())
-            });
-        for finding in findings.into_values() {
-            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(finding));
-        }
-    }
-
-    /// Unless the verdict has failed, marks it inconclusive for each workload whose outcome is not yet known.
-    pub(super) fn add_unfinished_workloads(&mut self, run: &Run) {
-        let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
-            return;
-        };
-        let model = &observation.model;
-        let kinds = [
-            Kind::Deployment,
-            Kind::StatefulSet,
-            Kind::DaemonSet,
-            Kind::ReplicaSet,
-            Kind::ReplicationController,
-            Kind::Job,
-            Kind::CronJob,
-        ];
-        let held = kinds.into_iter().flat_map(|kind| model.all(kind)).filter_map(|object| {
-            let field = holding_field(object, observation)
-                .filter(|_| !is_unchanged_since_dump(run, object))?;
-            let name = object_name(object.kind(), &object.key());
-            let args = [("object", name.as_str()), ("field", field)];
-            Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)).about(&object.key()))
+/// Reports each workload with a liveness probe that cannot run. This applies with expectations too, because the pod
+/// then stays ready whatever its program does.
+fn probe_errors(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let Some(observation) = cx.run.seen() else { return Vec::new() };
+    let findings =
+        container_findings(&observation.model, "probe-error", UNKNOWN_PROBE_PORT, |pod| {
+            Some(container_with_unknown_probe_port(cx.run, pod)?.name.clone())
         });
-        let mut open = failing_liveness_probes(run, model);
-        open.extend(completions_by_kill(run, model));
-        open.extend(undecided_jobs(run, model));
-        for remark in &self.remarks {
-            if let VerdictCause::DownInDump(exempt) = remark {
-                open.retain(|id, _| !exempt.contains(id));
-            }
-        }
-        for found in held.chain(open.into_values()) {
-            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
-        }
-    }
+    findings.into_values().map(Finding::untested).collect()
+}
+
+/// Reports each workload whose outcome is not yet known.
+fn unfinished_workloads(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let Some(observation) = run.seen() else { return Vec::new() };
+    let model = &observation.model;
+    let kinds = [
+        Kind::Deployment,
+        Kind::StatefulSet,
+        Kind::DaemonSet,
+        Kind::ReplicaSet,
+        Kind::ReplicationController,
+        Kind::Job,
+        Kind::CronJob,
+    ];
+    let held = kinds.into_iter().flat_map(|kind| model.all(kind)).filter_map(|object| {
+        let field =
+            holding_field(object, observation).filter(|_| !is_unchanged_since_dump(run, object))?;
+        let name = object_name(object.kind(), &object.key());
+        let args = [("object", name.as_str()), ("field", field)];
+        Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)).about(&object.key()))
+    });
+    let mut open = failing_liveness_probes(run, model);
+    open.extend(completions_by_kill(run, model));
+    open.extend(undecided_jobs(run, model));
+    open.retain(|id, _| !cx.health().exempt.contains(id));
+    held.chain(open.into_values()).map(Finding::untested).collect()
 }
 
 pub(super) fn object_name(kind: Kind, key: &ObjectKey) -> String {
@@ -209,9 +199,9 @@ fn holding_field(object: &Object, observation: &Observation) -> Option<&'static 
     is_held.then_some("spec.updateStrategy")
 }
 
-type Findings = OrderedMap<(Kind, ObjectKey), Untested>;
+type UntestedByWorkload = OrderedMap<(Kind, ObjectKey), Untested>;
 
-fn failing_liveness_probes(run: &Run, model: &CommittedState) -> Findings {
+fn failing_liveness_probes(run: &Run, model: &CommittedState) -> UntestedByWorkload {
     let pods = model.of::<Pod>().filter(|pod| !pod.metadata.is_terminating());
     let failing = pods.filter_map(|pod| {
         let kubelet = run.sim().world().kubelet_on(&pod.spec.node_name)?;
@@ -223,7 +213,7 @@ fn failing_liveness_probes(run: &Run, model: &CommittedState) -> Findings {
 }
 
 /// The workloads that completed only because a probe killed a container.
-fn completions_by_kill(run: &Run, model: &CommittedState) -> Findings {
+fn completions_by_kill(run: &Run, model: &CommittedState) -> UntestedByWorkload {
     container_findings(model, "completed-by-kill", COMPLETED_BY_KILL, |pod| {
         container_completed_by_kill(run, pod).cloned()
     })
@@ -235,8 +225,8 @@ fn container_findings(
     code: &'static str,
     text: LocalizedText,
     find_container: impl Fn(&Pod) -> Option<Str>,
-) -> Findings {
-    let mut findings = Findings::new();
+) -> UntestedByWorkload {
+    let mut findings = UntestedByWorkload::new();
     for pod in model.of::<Pod>().filter(|pod| !pod.metadata.is_terminating()) {
         let Some(name) = find_container(pod) else { continue };
         let id = root_owner(pod, model);
@@ -247,7 +237,7 @@ fn container_findings(
     findings
 }
 
-fn undecided_jobs(run: &Run, model: &CommittedState) -> Findings {
+fn undecided_jobs(run: &Run, model: &CommittedState) -> UntestedByWorkload {
     let of_job = |job: &Job| {
         let JobState::Undecided(question) = job_state(run, job) else { return None };
         (!was_undecided_in_dump(run, job, &question)).then_some(question)

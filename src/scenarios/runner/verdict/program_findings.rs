@@ -6,7 +6,6 @@ mod assumed_ports;
 use prova_shell::{Guess, GuessKind};
 
 use crate::HostFailure;
-use crate::api::ingress::IngressRules;
 use crate::api::omitted_values::is_content_omitted;
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::final_health::dump_baseline::dumped;
@@ -17,13 +16,17 @@ use crate::run::Run;
 use crate::runtime::{ProgramFinding, WorkloadId};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
-use crate::scenario::target::FaultTarget;
-use crate::wire::ingress_annotations::{refused_path, unsimulated_annotations, unsimulated_path};
 use crate::wire::process_messages::referenced_objects;
 
+use super::check::{Check, CheckContext, Failures, Finding};
 use super::dumped_programs::excuses_findings;
 use super::expectation_subject::{build_ready_expectation, build_requests_expectation, subject_of};
-use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
+use super::{Assumption, VerdictCause};
+
+pub(super) const SCENARIO_CHECK: Check =
+    Check { name: "unsimulated-programs", find: check_scenario };
+pub(super) const MANIFEST_CHECK: Check =
+    Check { name: "unsimulated-programs", find: check_manifests };
 
 const WORKLOAD_KINDS: [Kind; 7] = [
     Kind::Pod,
@@ -139,81 +142,135 @@ fn omitted_file<'r>(run: &'r Run, workload: &WorkloadId) -> Option<(&'r Str, &'r
     })
 }
 
-/// Makes the verdict inconclusive if its result depends on program behavior that is not simulated.
-pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
-    let unsent_loads = super::load_assumptions::unsent_loads(run);
-    verdict.remarks.extend(unsent_loads.into_iter().map(VerdictCause::Untested));
-    let declared: OrderedSet<WorkloadId> =
-        declared(run).map(|object| (object.kind(), object.key())).collect();
+/// Makes a scenario inconclusive if its result depends on program behavior that is not simulated.
+fn check_scenario(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let declared = declared_ids(run);
+    let mut all = unsent_loads(run);
     for (workload, findings) in findings(run) {
-        let caveat = |name: &str, subject: &str| {
-            Caveat::about(
-                &workload,
-                &format!("spec.containers[{name}] ({subject})"),
-                CaveatKind::Fails,
-            )
-        };
-        let skipped = findings.iter().find_map(|finding| {
-            let ProgramFinding::NotSimulated(name, what) = finding else { return None };
-            Some(caveat(name, what))
-        });
-        let file = run.plan().expects_health.then(|| omitted_file(run, &workload)).flatten();
-        let skipped = skipped.or(file.map(|(name, word)| caveat(name, word)));
-        let guessed = findings.iter().find_map(|finding| {
-            let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
-            Some(caveat(name, &guess.subject))
-        });
-        let (expects_failures, script) = script_caveats(run, &workload, &findings);
-        let (skipped, guessed) = (skipped.or(expects_failures), guessed.or(script));
-        let is_skipped = skipped.is_some() && !excuses_findings(run, &workload, &findings);
+        let mut skipped = skipped_feature(&workload, &findings);
+        let mut guessed = relied_on_guess(&workload, &findings);
+        if let Some(end) = assumed_end(run, &workload, &findings) {
+            skipped = skipped.or(end.expected_failures);
+            // Any expectation may depend on when a script ends.
+            if end.is_script || end.is_late && end.has_deadline {
+                guessed = guessed.or(Some(end.caveat));
+            }
+        }
+
+        let is_skipped = skipped.is_some();
         let Some(caveat) = skipped.or(guessed) else { continue };
-        let is_expected =
-            run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));
-        let is_relevant = is_expected
-            || run.plan().expects_health && dumped(run, &workload).is_some()
-            || declared.contains(&workload)
-            || run.plan().expects_health && has_timed_out(run, &workload);
-        if is_relevant && (verdict.doubt_failures(run, &workload, &caveat) || is_skipped) {
-            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+        if is_expected(run, &caveat) || declared.contains(&workload) {
+            let failures = affected_expectations(cx, &caveat);
+            all.extend(report(caveat, failures, is_skipped));
         }
     }
-    for ingress in called_ingresses(run) {
-        let (meta, id) = (ingress.meta(), (Kind::Ingress, ingress.key()));
-        let annotation = unsimulated_annotations(meta).next();
-        let path_field = |path| format!("spec.rules ({path})");
-        let unsimulated = annotation
-            .map(|name| format!("metadata.annotations[{name}]"))
-            .or(unsimulated_path(meta).map(path_field));
-        if unsimulated.is_some() {
-            verdict.doubt(|cause| is_about_requests(run, cause));
+    all
+}
+
+/// Makes plain manifests inconclusive if a workload depends on program behavior that is not simulated.
+fn check_manifests(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let run = cx.run;
+    let declared = declared_ids(run);
+    let mut all = unsent_loads(run);
+    for (workload, findings) in findings(run) {
+        let file = omitted_file(run, &workload)
+            .map(|(name, word)| container_caveat(&workload, name, word));
+        let mut skipped = skipped_feature(&workload, &findings).or(file);
+        let mut guessed = relied_on_guess(&workload, &findings);
+        if let Some(end) = assumed_end(run, &workload, &findings) {
+            skipped = skipped.or(end.expected_failures);
+            if end.is_late || end.is_script && end.has_deadline {
+                guessed = guessed.or(Some(end.caveat));
+            }
         }
-        // If the controller refuses the Ingress, a request that failed here fails too.
-        if let Some(field) = unsimulated.or(refused_path(meta).map(path_field)) {
-            let caveat = Caveat::about(&id, &field, CaveatKind::Blocks);
-            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+
+        let is_skipped = skipped.is_some() && !excuses_findings(run, &workload, &findings);
+        let Some(caveat) = skipped.or(guessed) else { continue };
+        if is_expected(run, &caveat)
+            || dumped(run, &workload).is_some()
+            || declared.contains(&workload)
+            || has_timed_out(run, &workload)
+        {
+            let failures = affected_objects(cx, &workload, &caveat);
+            all.extend(report(caveat, failures, is_skipped));
         }
+    }
+    all
+}
+
+/// A feature that was skipped makes every result inconclusive. A guess does so only for the failures that it affects.
+fn report(caveat: Caveat, failures: Failures, is_skipped: bool) -> Vec<Finding> {
+    let cause = VerdictCause::Caveat(caveat);
+    if is_skipped {
+        vec![Finding::Downgrade(failures), Finding::inconclusive(cause)]
+    } else {
+        vec![Finding::Explanation { failures, cause }]
     }
 }
 
-/// The caveats for a Job whose script, in a language such as Python, was assumed to succeed. The first makes
-/// every result inconclusive, because the Job expects failures. The second makes only a failure so, because
-/// a deadline or an expectation may depend on the assumed end. Any other program whose duration is assumed
-/// gets the second caveat if its own deadline was missed or its Job was replaced, and so does any program of a
-/// bare pod.
-fn script_caveats(
+fn declared_ids(run: &Run) -> OrderedSet<WorkloadId> {
+    declared(run).map(|object| (object.kind(), object.key())).collect()
+}
+
+fn unsent_loads(run: &Run) -> Vec<Finding> {
+    let loads = super::load_assumptions::unsent_loads(run);
+    loads.into_iter().map(VerdictCause::Untested).map(Finding::Remark).collect()
+}
+
+fn is_expected(run: &Run, caveat: &Caveat) -> bool {
+    run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false))
+}
+
+fn container_caveat(workload: &WorkloadId, name: &str, subject: &str) -> Caveat {
+    Caveat::about(workload, &format!("spec.containers[{name}] ({subject})"), CaveatKind::Fails)
+}
+
+fn skipped_feature(
+    workload: &WorkloadId,
+    findings: &OrderedSet<&ProgramFinding>,
+) -> Option<Caveat> {
+    findings.iter().find_map(|finding| {
+        let ProgramFinding::NotSimulated(name, feature) = finding else { return None };
+        Some(container_caveat(workload, name, feature))
+    })
+}
+
+fn relied_on_guess(
+    workload: &WorkloadId,
+    findings: &OrderedSet<&ProgramFinding>,
+) -> Option<Caveat> {
+    findings.iter().find_map(|finding| {
+        let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
+        Some(container_caveat(workload, name, &guess.subject))
+    })
+}
+
+/// A Job, CronJob or bare pod whose program was assumed to succeed, or to take a certain time.
+struct AssumedEnd {
+    /// The caveat for a failure that the assumption may have caused.
+    caveat: Caveat,
+    /// The caveat for a Job whose spec expects its script to fail.
+    expected_failures: Option<Caveat>,
+    /// Whether the program is a Job's script, in a language such as Python.
+    is_script: bool,
+    has_deadline: bool,
+    /// Whether the deadline was missed or the Job was replaced.
+    is_late: bool,
+}
+
+fn assumed_end(
     run: &Run,
     workload: &WorkloadId,
     findings: &OrderedSet<&ProgramFinding>,
-) -> (Option<Caveat>, Option<Caveat>) {
+) -> Option<AssumedEnd> {
     let programs = findings.iter().filter_map(|finding| {
         let ProgramFinding::Assumed(guess) = finding else { return None };
         matches!(guess.kind, GuessKind::Exit | GuessKind::RunTime).then_some(&guess.subject)
     });
     let program = programs.min_by_key(|name| !is_interpreter(name));
     let can_finish = matches!(workload.0, Kind::Job | Kind::CronJob | Kind::Pod);
-    let Some(name) = program.filter(|_| can_finish) else {
-        return (None, None);
-    };
+    let name = program.filter(|_| can_finish)?;
     let job = last_state(run, workload);
     let json = job.map(Object::to_json).unwrap_or_default();
     let spec = json.pointer("/spec/jobTemplate/spec").unwrap_or(&json["spec"]);
@@ -222,25 +279,26 @@ fn script_caveats(
     let has_deadline = [spec, &spec["template"]["spec"]]
         .iter()
         .any(|spec| !spec["activeDeadlineSeconds"].is_null());
-    let is_late = has_timed_out(run, workload);
-    if !is_interpreter(name) || workload.0 == Kind::Pod {
-        let field =
-            if has_deadline { "spec.activeDeadlineSeconds" } else { "spec.concurrencyPolicy" };
-        return (
-            None,
-            (is_late && (has_deadline || run.plan().expects_health)).then(|| caveat(field)),
-        );
-    }
-    let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
-    let expects_failures = fields.find(|field| !spec[field].is_null());
-    (
-        expects_failures.map(|field| caveat(&format!("spec.{field}"))),
-        (has_deadline || is_late || !run.plan().expects_health)
-            .then(|| caveat("spec.containers[].command")),
-    )
+    let is_script = is_interpreter(name) && workload.0 != Kind::Pod;
+    let field = if is_script {
+        "spec.containers[].command"
+    } else if has_deadline {
+        "spec.activeDeadlineSeconds"
+    } else {
+        "spec.concurrencyPolicy"
+    };
+    let mut failure_fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
+    let failure_field = failure_fields.find(|field| is_script && !spec[field].is_null());
+    Some(AssumedEnd {
+        caveat: caveat(field),
+        expected_failures: failure_field.map(|field| caveat(&format!("spec.{field}"))),
+        is_script,
+        has_deadline,
+        is_late: has_timed_out(run, workload),
+    })
 }
 
-fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
+pub(super) fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
     // No guess about a program explains a lost object or a Job that was never created.
     if let VerdictCause::Object(kind, key, _)
     | VerdictCause::Past(kind, key, PastFailure::Failed { .. } | PastFailure::Replaced(_)) =
@@ -274,85 +332,39 @@ fn depends_on(run: &Run, other: &WorkloadId, workload: &WorkloadId) -> bool {
     all.any(|labels| labels.contains_all(&service.spec.selector))
 }
 
-fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
-    matches!(expectation_of(run, cause), Some(Expectation::Requests(_)))
+/// The failed expectations of a scenario that may result from the unsimulated behavior in `caveat`. One about a
+/// Service or a client may; one about another workload is treated as independent.
+fn affected_expectations(cx: &CheckContext<'_>, caveat: &Caveat) -> Failures {
+    cx.failures(|cause| {
+        let Some(expected) = expectation_of(cx.run, cause) else { return false };
+        let is_about_workload =
+            subject_of(&expected).is_some_and(|other| WORKLOAD_KINDS.contains(&other.0));
+        caveat.turns(&expected, false) || caveat.turns(&expected, true) && !is_about_workload
+    })
 }
 
-impl Verdict {
-    /// Marks as inconclusive each failure that may result from the unsimulated behavior in `caveat`. Returns
-    /// whether there was such a failure.
-    pub(super) fn doubt_failures(
-        &mut self,
-        run: &Run,
-        workload: &WorkloadId,
-        caveat: &Caveat,
-    ) -> bool {
-        let expects_health = run.plan().expects_health;
-        let is_own = |cause: &VerdictCause| {
-            expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
-                && (!expects_health || subject_of_cause(run, cause).as_ref() == Some(workload))
-        };
-        let has_own =
-            self.reasons.iter().map(|reason| &reason.cause).chain(&self.ignored).any(is_own);
-        // A failure about a Service or a client may result from this workload's unsimulated behavior. A
-        // failure about another workload is treated as independent.
-        let is_dependent = |cause: &VerdictCause| {
-            expectation_of(run, cause).is_some_and(|expected| {
-                caveat.turns(&expected, true)
-                    && subject_of(&expected).is_none_or(|other| {
-                        !WORKLOAD_KINDS.contains(&other.0)
-                            && (!expects_health || depends_on(run, &other, workload))
-                    })
-            })
-        };
-        self.doubt(|cause| is_own(cause) || (has_own || !expects_health) && is_dependent(cause))
-    }
-
-    pub(super) fn doubt(&mut self, is_affected: impl Fn(&VerdictCause) -> bool) -> bool {
-        let mut has_changed = false;
-        for reason in self
-            .reasons
-            .iter_mut()
-            .filter(|reason| reason.status == VerdictStatus::Failed && is_affected(&reason.cause))
-        {
-            (reason.status, has_changed) = (VerdictStatus::Inconclusive, true);
-        }
-        self.status =
-            self.reasons.iter().map(|reason| reason.status).fold(VerdictStatus::Passed, Ord::max);
-        has_changed
-    }
-}
-
-/// The Ingresses through which a client may send its requests.
-fn called_ingresses(run: &Run) -> Vec<&Object> {
-    let urls = run.plan().traffic.iter().filter_map(|client| client.url.as_ref());
-    let urls: Vec<&str> = urls.map(|url| url.value.as_str()).collect();
-    let ingresses =
-        run.seen().into_iter().flat_map(|observation| observation.model.all(Kind::Ingress));
-    // A client without a URL takes its URL from an Ingress that routes to the client's target Service.
-    let leads_to_client = |ingress: &Object| {
-        let Object::Stored(stored) = ingress else { return false };
-        let mut outside = run.plan().traffic.iter().filter(|client| {
-            client.from.as_ref().is_some_and(|from| from.value == FaultTarget::Outside)
-        });
-        IngressRules::of(stored).is_some_and(|rules| {
-            outside.any(|client| {
-                rules.backends().any(|backend| {
-                    client.service.value.rsplit('/').next() == Some(&backend.service.name)
+/// The failures of plain manifests that may result from the unsimulated behavior in `caveat`: those of the workload
+/// itself and, if it has a problem, those of clients and of the objects that depend on it.
+pub(super) fn affected_objects(
+    cx: &CheckContext<'_>,
+    workload: &WorkloadId,
+    caveat: &Caveat,
+) -> Failures {
+    let run = cx.run;
+    let is_own = |cause: &VerdictCause| {
+        expectation_of(run, cause).is_some_and(|expected| {
+            caveat.turns(&expected, false) && subject_of(&expected).as_ref() == Some(workload)
+        })
+    };
+    let is_dependent = |cause: &VerdictCause| {
+        expectation_of(run, cause).is_some_and(|expected| {
+            caveat.turns(&expected, true)
+                && subject_of(&expected).is_none_or(|other| {
+                    !WORKLOAD_KINDS.contains(&other.0) && depends_on(run, &other, workload)
                 })
-            })
         })
     };
-    let is_called = |ingress: &Object| {
-        let rules = ingress.meta().rest.at("/spec/rules").and_then(|rules| rules.as_array());
-        let hosts: Vec<&str> = rules
-            .into_iter()
-            .flatten()
-            .map(|rule| rule["host"].as_str().unwrap_or_default())
-            .collect();
-        urls.iter().any(|url| {
-            hosts.is_empty() || hosts.iter().any(|host| url.contains(host.trim_start_matches('*')))
-        })
-    };
-    ingresses.filter(|ingress| is_called(ingress) || leads_to_client(ingress)).collect()
+    let causes = cx.earlier.reasons.iter().map(|reason| &reason.cause);
+    let has_own = causes.chain(&cx.earlier.ignored).any(is_own);
+    cx.failures(|cause| is_own(cause) || has_own && is_dependent(cause))
 }

@@ -11,123 +11,131 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::ignored_objects::is_ignored;
 use crate::scenario::plan::Plan;
 
+use super::check::{Check, CheckContext, Finding};
 use super::ignored_causes::object_of_caveat;
-use super::{VerdictStatus, expectation_subject};
+use super::{VerdictCause, VerdictStatus, expectation_subject};
 
-/// Tracks the relevant caveats while a plan's expectations are evaluated.
+pub(super) const SCENARIO_CHECK: Check = Check { name: "plan-caveats", find: check_scenario };
+pub(super) const MANIFEST_CHECK: Check = Check { name: "plan-caveats", find: check_manifests };
+
+/// Finds the caveats of a plan that could change the result of an expectation.
 pub(super) struct CaveatSelector<'p> {
     plan: &'p Plan,
-    /// The indices of the caveats that can make an individual expectation inconclusive. If the plan has no
-    /// explicit expectations, only caveats about objects that a program may still create are included.
+    /// The indices of the caveats that can make an individual expectation inconclusive, and whose situation arose in
+    /// the run. If the plan has no explicit expectations, only caveats about objects that a program may still create
+    /// are included.
     deciding: Vec<usize>,
-    /// Indices of the caveats that made an expectation inconclusive.
-    relevant: OrderedSet<usize>,
-    /// The implicit expectations that definitely failed, by object key.
-    failed: OrderedMap<ObjectKey, Vec<&'p Expectation>>,
+}
+
+/// The status of an expectation, and the indices of the caveats that could change it.
+pub(super) struct CaveatEffect {
+    pub(super) status: VerdictStatus,
+    caveats: Vec<usize>,
+}
+
+impl CaveatEffect {
+    pub(super) fn relevant_caveats(&self) -> impl Iterator<Item = Finding> {
+        self.caveats.iter().copied().map(Finding::RelevantCaveat)
+    }
 }
 
 impl<'p> CaveatSelector<'p> {
-    pub(super) fn new(plan: &'p Plan) -> Self {
+    pub(super) fn new(run: &'p Run) -> Self {
+        let plan: &Plan = run.plan();
         let decides = |number: &usize| {
             let caveat = &plan.caveats[*number];
-            !plan.expects_health || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
+            (!plan.expects_health || caveat.turn == CaveatKind::Brings || caveat.is_left_out())
+                && preconditions::is_met(caveat, run)
         };
-        let deciding = (0..plan.caveats.len()).filter(decides).collect();
-        CaveatSelector { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
+        CaveatSelector { plan, deciding: (0..plan.caveats.len()).filter(decides).collect() }
     }
 
-    /// Drops each caveat (a warning about unsimulated behavior) whose situation did not arise in `run`.
-    pub(super) fn restricted_to(mut self, run: &Run) -> Self {
-        self.deciding.retain(|number| preconditions::is_met(&self.plan.caveats[*number], run));
-        self
-    }
-
-    /// The status of an expectation of the plan.
-    pub(super) fn evaluate_expectation_status(
-        &mut self,
-        expected: &'p Expectation,
-        is_broken: bool,
-    ) -> VerdictStatus {
+    pub(super) fn judge(&self, expected: &Expectation, is_broken: bool) -> CaveatEffect {
+        let status = if is_broken { VerdictStatus::Failed } else { VerdictStatus::Passed };
+        let mut effect = CaveatEffect { status, caveats: Vec::new() };
         // An object that may still be created cannot affect a passing implicit expectation.
         if self.plan.expects_health && !is_broken {
-            return VerdictStatus::Passed;
+            return effect;
         }
-        if self.is_inconclusive(expected, is_broken) {
-            return VerdictStatus::Inconclusive;
-        }
-        if let Some((_, key)) =
-            expectation_subject::subject_of(expected).filter(|_| self.plan.expects_health)
-        {
-            self.failed.entry(key).or_default().push(expected);
-        }
-        if is_broken { VerdictStatus::Failed } else { VerdictStatus::Passed }
-    }
-
-    /// The verdict status of an unhealthy object, given its readiness expectation.
-    pub(super) fn evaluate_unhealthy_status(&mut self, expectation: &Expectation) -> VerdictStatus {
-        if self.is_inconclusive(expectation, true) {
-            VerdictStatus::Inconclusive
-        } else {
-            VerdictStatus::Failed
-        }
-    }
-
-    /// Whether something that is not simulated may block the requests in `expected`.
-    pub(super) fn may_block(&mut self, expected: &Expectation) -> bool {
-        let blocks =
-            |caveat: &Caveat| caveat.turn == CaveatKind::Blocks && caveat.turns(expected, true);
-        let found = self.plan.caveats.iter().position(blocks);
-        self.relevant.extend(found);
-        found.is_some()
-    }
-
-    fn is_inconclusive(&mut self, expected: &Expectation, is_broken: bool) -> bool {
-        let mut is_open = false;
         for number in &self.deciding {
             let caveat = &self.plan.caveats[*number];
             if caveat.turns(expected, is_broken) {
-                self.relevant.insert(*number);
+                effect.caveats.push(*number);
                 let is_accepted = object_of_caveat(caveat)
                     .is_some_and(|key| is_ignored(&self.plan.ignored_names(), &key));
-                is_open |= !is_accepted;
+                if !is_accepted {
+                    effect.status = VerdictStatus::Inconclusive;
+                }
             }
         }
-        is_open
+        effect
     }
 
-    /// The caveats to report, deduplicated. `status` is the verdict without them.
-    pub(super) fn finish(self, run: &Run, status: VerdictStatus) -> Vec<&'p Caveat> {
-        // Caveats are dropped only from failed runs, so dropping one never makes a run pass.
-        let created =
-            run.seen().filter(|_| status == VerdictStatus::Failed).map(CreatedObjects::new);
-        let is_irrelevant = |caveat: &Caveat| {
-            created.as_ref().is_some_and(|created| {
-                self.has_failed(caveat)
-                    || caveat.turn != CaveatKind::Brings && !created.contains_caveat_subject(caveat)
-            })
-        };
-        let counts = |(number, caveat): &(usize, &Caveat)| {
-            let is_general = self.plan.expects_health
-                && ![CaveatKind::Brings, CaveatKind::Blocks].contains(&caveat.turn);
-            (is_general || self.relevant.contains(number))
-                && !is_irrelevant(caveat)
-                && !preconditions::is_superseded(caveat, run)
-        };
-        let mut reported = OrderedSet::new();
-        let all = self.plan.caveats.iter().enumerate().filter(counts).map(|(_, caveat)| caveat);
-        all.filter(|caveat| reported.insert((&caveat.object, &caveat.field, caveat.turn))).collect()
+    /// The index of a caveat about something that may block the requests in `expected`.
+    pub(super) fn blocking(&self, expected: &Expectation) -> Option<usize> {
+        let blocks =
+            |caveat: &Caveat| caveat.turn == CaveatKind::Blocks && caveat.turns(expected, true);
+        self.plan.caveats.iter().position(blocks)
+    }
+}
+
+/// Reports the caveats that could change the result of an expectation.
+fn check_scenario(cx: &CheckContext<'_>) -> Vec<Finding> {
+    report(cx, cx.relevant_caveats.iter().map(|number| &cx.run.plan().caveats[*number]))
+}
+
+/// Also reports the caveats that could make any object unhealthy, unless that object has failed anyway.
+fn check_manifests(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let plan = cx.run.plan();
+    let mut failed = FailedExpectations::new();
+    for (expected, judged) in plan.expect.iter().zip(&cx.expectations) {
+        if judged.effect.status == VerdictStatus::Failed
+            && let Some((_, key)) = expectation_subject::subject_of(&expected.value)
+        {
+            failed.entry(key).or_default().push(&expected.value);
+        }
     }
 
-    /// Whether a caveat's object, or a pod named after it, has definitely failed.
-    fn has_failed(&self, caveat: &Caveat) -> bool {
-        let subject = caveat.subject();
-        let from = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
-        let near = self.failed.range(from..).take_while(|(key, _)| {
-            key.namespace == subject.namespace.as_str()
-                && key.name.starts_with(subject.name.as_str())
-        });
-        near.flat_map(|(_, all)| all).any(|expected| caveat.turns(expected, false))
+    let is_failed = cx.earlier.status == VerdictStatus::Failed && cx.run.seen().is_some();
+    let counts = |(number, caveat): &(usize, &Caveat)| {
+        let is_general = ![CaveatKind::Brings, CaveatKind::Blocks].contains(&caveat.turn);
+        (is_general || cx.relevant_caveats.contains(number))
+            && !(is_failed && has_failed(&failed, caveat))
+    };
+    report(cx, plan.caveats.iter().enumerate().filter(counts).map(|(_, caveat)| caveat))
+}
+
+/// Reports each caveat once, except for those that have become irrelevant.
+fn report<'p>(cx: &CheckContext<'_>, caveats: impl Iterator<Item = &'p Caveat>) -> Vec<Finding> {
+    // Caveats are dropped only from failed runs, so dropping one never makes a run pass.
+    let is_failed = cx.earlier.status == VerdictStatus::Failed;
+    let created = cx.run.seen().filter(|_| is_failed).map(CreatedObjects::new);
+    let mut reported = OrderedSet::new();
+    let mut findings = Vec::new();
+    for caveat in caveats {
+        let was_never_created = caveat.turn != CaveatKind::Brings
+            && created.as_ref().is_some_and(|created| !created.contains_caveat_subject(caveat));
+        if !was_never_created
+            && !preconditions::is_superseded(caveat, cx.run)
+            && reported.insert((&caveat.object, &caveat.field, caveat.turn))
+        {
+            findings.push(Finding::inconclusive(VerdictCause::Caveat(caveat.clone())));
+        }
     }
+    findings
+}
+
+/// The implicit expectations that definitely failed, by object key.
+type FailedExpectations<'p> = OrderedMap<ObjectKey, Vec<&'p Expectation>>;
+
+/// Whether a caveat's object, or a pod named after it, has definitely failed.
+fn has_failed(failed: &FailedExpectations<'_>, caveat: &Caveat) -> bool {
+    let subject = caveat.subject();
+    let from = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
+    let near = failed.range(from..).take_while(|(key, _)| {
+        key.namespace == subject.namespace.as_str() && key.name.starts_with(subject.name.as_str())
+    });
+    near.flat_map(|(_, all)| all).any(|expected| caveat.turns(expected, false))
 }
 
 /// All objects that have ever existed in the run.

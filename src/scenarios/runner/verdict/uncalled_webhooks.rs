@@ -7,28 +7,30 @@ use crate::kernel::OrderedMap;
 use crate::run::Run;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 
-use super::{Verdict, VerdictCause, VerdictStatus};
+use super::VerdictCause;
+use super::check::{Check, CheckContext, Finding};
 
-/// Adds a caveat for each such webhook. A failed expectation becomes inconclusive too, since it might have
-/// passed if the webhook had been called.
-pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
-    let caveats: Vec<Caveat> =
-        admission_caveats(run).into_iter().chain(conversion_caveats(run)).collect();
+pub(super) const SCENARIO_CHECK: Check = Check { name: "uncalled-webhooks", find: check_scenario };
+pub(super) const MANIFEST_CHECK: Check = Check { name: "uncalled-webhooks", find: report_caveats };
+
+/// A failed expectation becomes inconclusive too, since it might have passed if the webhook had been called.
+fn check_scenario(cx: &CheckContext<'_>) -> Vec<Finding> {
+    let mut findings = report_caveats(cx);
+    if !findings.is_empty() {
+        let failures = cx.failures(|cause| matches!(cause, VerdictCause::Expectation(_)));
+        findings.push(Finding::Downgrade(failures));
+    }
+    findings
+}
+
+fn report_caveats(cx: &CheckContext<'_>) -> Vec<Finding> {
     // Avoid duplicates: a run of standalone manifests already has a caveat for each object that a webhook
     // matches.
-    if caveats.is_empty() || verdict.caveats().any(|caveat| caveat.turn == CaveatKind::Answers) {
-        return;
+    if cx.earlier.caveats().any(|caveat| caveat.turn == CaveatKind::Answers) {
+        return Vec::new();
     }
-    for reason in verdict.reasons.iter_mut().filter(|_| !run.plan().expects_health) {
-        if let VerdictCause::Expectation(_) = reason.cause {
-            reason.status = VerdictStatus::Inconclusive;
-        }
-    }
-    verdict.status =
-        verdict.reasons.iter().map(|reason| reason.status).fold(VerdictStatus::Passed, Ord::max);
-    for caveat in caveats {
-        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
-    }
+    let caveats = admission_caveats(cx.run).into_iter().chain(conversion_caveats(cx.run));
+    caveats.map(VerdictCause::Caveat).map(Finding::inconclusive).collect()
 }
 
 fn is_in_dump(run: &Run, kinds: &[Kind], name: &str) -> bool {

@@ -1,16 +1,11 @@
 //! Findings about the parts of a scenario that tested nothing. Any such finding turns a passing verdict into
 //! an inconclusive one.
 
-use crate::api::ObjectKey;
-use crate::judge::ExpectationOutcome;
-use crate::run::Run;
+use crate::api::{Kind, ObjectKey};
 use crate::scenario::source::Span;
 use crate::simulation_texts::{Lang, LocalizedText};
 
-type Finder = fn(&Run, &[ExpectationOutcome]) -> Vec<Untested>;
-
-/// The functions that look for parts of a scenario that tested nothing, in reporting order.
-const FINDERS: &[Finder] = &[super::empty_expectations::find];
+use super::open_questions::object_name;
 
 const WITH_SUGGESTION: LocalizedText = LocalizedText {
     tr: "{text}. Şunu mu demek istediniz: `{name}`?",
@@ -52,6 +47,17 @@ impl Untested {
             turkish,
             english,
         }
+    }
+
+    /// Creates a finding about an object, whose name replaces `{object}` in `text`.
+    pub(super) fn of_object(
+        code: &'static str,
+        text: LocalizedText,
+        kind: Kind,
+        key: &ObjectKey,
+    ) -> Untested {
+        let args = [("object", object_name(kind, key))];
+        Untested::new(code, |lang| text.fill(lang, &args)).about(key)
     }
 
     #[doc(hidden)]
@@ -97,15 +103,4 @@ impl Untested {
         let Some(name) = &self.suggestion else { return text.clone() };
         WITH_SUGGESTION.fill(lang, &[("text", text), ("name", name)])
     }
-}
-
-/// Collects all findings. A finding without a source location gets the location of its expectation.
-pub(super) fn find_all(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
-    let all = FINDERS.iter().flat_map(|find| find(run, outcomes));
-    all.map(|found| {
-        let Some(number) = found.expectation else { return found };
-        let span = found.span.or(run.plan().expect.get(number).map(|expected| expected.span));
-        found.at(span.unwrap_or_default())
-    })
-    .collect()
 }
