@@ -65,7 +65,7 @@
     box.dataset.topic = topic;
     $("messages").append(box);
   };
-  const dismiss = (topic) => all(`#messages > [data-topic=${topic}]`).forEach((box) => box.remove());
+  const dismiss = (topic) => all("#messages > *").forEach((box) => box.dataset.topic === topic && box.remove());
 
   let hasWarned = false;
   const { workspace } = Prova;
@@ -227,6 +227,8 @@
     edit_object: ({ name, text }) => files.edit("object", name, [{ name, text }]),
     download: ({ name, text }) => Prova.archive.download(name, text),
     unstored: ({ text }) => message({ text, bad: true, topic: "session", action: [words.download, () => send("download")] }),
+    // Each file has a message of its own.
+    file_not_stored: ({ text }) => message({ text, bad: true, topic: text }),
     address: showAddress,
     share: showShare,
   };

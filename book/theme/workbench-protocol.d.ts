@@ -160,6 +160,7 @@ declare namespace Workbench {
   type Event =
     /** `anyway` is a fragment to offer for `link` with `anyway`. */
     | { do: "message"; text: Prose; bad: boolean; anyway: string | null }
+    | { do: "file_not_stored"; text: string }
     /** `kubectl edit` or `vi` waits for `edited`. */
     | { do: "edit_object"; name: string; text: string }
     | { do: "download"; name: string; text: string }

@@ -114,6 +114,28 @@ impl Workstation {
         self.files.written().filter_map(read).collect()
     }
 
+    /// The files that the session has written outside the exercise's folder, or else outside the working folder,
+    /// by absolute path.
+    pub fn files_outside_folder(&self) -> BTreeMap<String, Arc<Vec<u8>>> {
+        let folder = self.files.exercise_folder.as_deref().unwrap_or(HOME).trim_end_matches('/');
+        let mut files = BTreeMap::new();
+        for (path, change) in self.files.changes() {
+            if let Some(Inode { content: Content::File(bytes), .. }) = change
+                && path != KUBECONFIG
+                && !is_within(path, folder)
+            {
+                files.insert(path.clone(), Arc::clone(bytes));
+            }
+        }
+        files
+    }
+
+    /// Gives the session one of an earlier shell's [`Workstation::files_outside_folder`].
+    pub fn restore_file(&mut self, path: &str, text: &str) {
+        // The error is ignored, because the earlier shell could write the same file.
+        let _ = self.files.write(path, text.as_bytes(), SimTime::ZERO);
+    }
+
     /// The kubeconfig, if kubectl has written one.
     pub fn kubeconfig(&self) -> Option<&str> {
         let inode = self.files.changes().get(KUBECONFIG)?.as_ref()?;

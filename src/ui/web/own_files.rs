@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use prova_course::embedded_assets::WORKSPACE_DIR;
 use prova_scenario::load::{classify_manifest_name, load_manifests};
-use prova_scenario::source::Sources as _;
+use prova_scenario::text_encoding::decode;
+use prova_scenario::yaml::text_prescan::looks_like_manifest;
 use prova_ui_texts::Key as _;
 
 use crate::host::BrowserHost;
+use crate::protocol::PageCommand;
 use crate::sessions::STORED_BYTES_MAX;
 use crate::texts::WebMessage;
 use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX};
@@ -22,41 +24,40 @@ impl BrowserHost {
         self.store.dropped.insert(name.to_owned(), bytes.clone());
         match self.storable_text(name, &bytes) {
             // The editor's own manifest is stored already.
-            Some(text) if self.store.text(name) == Some(&text) => {}
-            // It may be a dump, whose secrets can be removed only once it has been read.
-            Some(_) if self.is_invalid_manifest(name) => {}
-            Some(text) => {
+            Ok(text) if self.store.text(name) == Some(&text) => {}
+            Ok(text) => {
                 self.store.replace_and_keep(&format!("{DASHBOARD_FOLDER}{name}"), &text);
                 self.update_prompt_copy(name);
             }
-            None => self.warn_of_unstored_file(name),
+            Err(reason) => self.warn_of_unstored_file(name, reason),
         }
         // Until the next reload, kubectl sends the file as it came.
         self.store.dropped.insert(name.to_owned(), bytes);
     }
 
-    fn is_invalid_manifest(&self, name: &str) -> bool {
-        classify_manifest_name(name) == Some(true)
-            && load_manifests(&[name], &self.all_sources()).value.is_none()
-    }
-
-    fn storable_text(&self, name: &str, bytes: &[u8]) -> Option<String> {
+    /// The text to store for a dropped file, or the reason why it is not stored.
+    fn storable_text(&self, name: &str, bytes: &[u8]) -> Result<String, WebMessage> {
         if bytes.len() > STORED_BYTES_MAX {
-            return None;
+            return Err(WebMessage::FileNotStored);
         }
-        let sources = self.all_sources();
-        match classify_manifest_name(name) {
-            None => return String::from_utf8(bytes.to_vec()).ok(),
-            // Loading replaces the text of a dump with the redacted one.
-            Some(true) => drop(load_manifests(&[name], &sources)),
-            Some(false) => {}
+        let (text, is_manifest) = (decode(bytes.to_vec()).text, classify_manifest_name(name));
+        // As in kubectl, a manifest may have any name, such as `dump.txt`.
+        if is_manifest.is_none() && !looks_like_manifest(&text) {
+            return String::from_utf8(bytes.to_vec()).or(Err(WebMessage::FileNotStored));
         }
-        sources.read(name).ok()
+        if is_manifest == Some(false) || text.trim().is_empty() {
+            return Ok(text);
+        }
+        // The loader redacts a dump. If it cannot find the secrets, it keeps only white space.
+        let loaded = load_manifests(&[name], &self.all_sources());
+        let file = loaded.files.iter().find(|file| file.name == name);
+        let file = file.filter(|file| !file.text.trim().is_empty());
+        Ok(file.ok_or(WebMessage::DumpNotStored)?.text.clone())
     }
 
-    fn warn_of_unstored_file(&mut self, name: &str) {
+    pub(crate) fn warn_of_unstored_file(&mut self, name: &str, reason: WebMessage) {
         let args = [("file", name.to_owned()), ("size", (STORED_BYTES_MAX >> 20).to_string())];
-        self.show_message(WebMessage::FileNotStored.fill(self.lang(), &args), false);
+        self.outputs.push(PageCommand::FileNotStored { text: reason.fill(self.lang(), &args) });
     }
 
     /// Gives the shell the stored text of a file that it has written itself, and so no longer reads.
@@ -82,9 +83,9 @@ impl BrowserHost {
                 self.store.remove(&path);
                 continue;
             };
-            let text = str::from_utf8(&bytes).ok().filter(|text| text.len() <= STORED_BYTES_MAX);
-            let Some(text) = text else {
-                self.warn_of_unstored_file(&name);
+            // No size limit applies, because no other copy exists. If the browser refuses it, Export has it.
+            let Ok(text) = str::from_utf8(&bytes) else {
+                self.warn_of_unstored_file(&name, WebMessage::FileNotStored);
                 continue;
             };
             // A lesson provides its own files, which hide the stored ones of the same name.

@@ -170,6 +170,10 @@ pub(crate) enum PageCommand {
     Unstored {
         text: String,
     },
+    /// Says that a file is not stored. Unlike a `Message`, this is not replaced by the file's errors.
+    FileNotStored {
+        text: String,
+    },
     Address {
         fragment: String,
     },

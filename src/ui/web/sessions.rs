@@ -153,15 +153,23 @@ impl BrowserHost {
                 self.unstored = self.app.done();
                 if self.unstored.is_some() && self.warned_run != Some(session.run_number) {
                     self.warned_run = Some(session.run_number);
-                    let size = [("size", (STORED_BYTES_MAX >> 20).to_string())];
-                    let text = WebMessage::NotStored.fill(self.lang(), &size);
-                    self.outputs.push(PageCommand::Unstored { text });
+                    self.offer_session_download();
                 }
                 session.is_too_large = true;
             }
             None => {}
         }
         self.session = Some(OpenSession { state: Some(state), was_seeking: is_seeking, ..session });
+    }
+
+    pub(crate) fn is_session_too_large(&self) -> bool {
+        self.open_session_of_run().is_some_and(|session| session.is_too_large)
+    }
+
+    pub(crate) fn offer_session_download(&mut self) {
+        let size = [("size", (STORED_BYTES_MAX >> 20).to_string())];
+        let text = WebMessage::NotStored.fill(self.lang(), &size);
+        self.outputs.push(PageCommand::Unstored { text });
     }
 
     fn session_text(&self, session: &OpenSession) -> Option<String> {

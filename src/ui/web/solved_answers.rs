@@ -88,8 +88,12 @@ impl BrowserHost {
         }
     }
 
-    /// Finishes all checks, and warns if an export holds a solved exercise that no longer passes.
+    /// Finishes all checks, and warns if an export holds a solved exercise that no longer passes, or lacks the
+    /// open session.
     pub(crate) fn check_export(&mut self) {
+        if self.is_session_too_large() {
+            self.offer_session_download();
+        }
         self.refresh_solved_answers();
         let mut failing = Vec::new();
         for (id, SolvedAnswer { exercise, check, .. }) in &mut self.solved_answers.answers {

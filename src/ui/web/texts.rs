@@ -33,6 +33,10 @@ prova_ui_texts::texts! {
             tr: "{file} tarayıcıda saklanmıyor ve sayfa yenilenince kaybolur: yalnızca {size} MiB'a kadar olan metin dosyaları saklanır.",
             en: "{file} is not stored, and will be gone after a reload: the browser stores only text files of up to {size} MiB.",
         },
+        DumpNotStored {
+            tr: "{file} tarayıcıda saklanmıyor ve sayfa yenilenince kaybolur: dosya okunamadığı için içindeki parolalar ayıklanamıyor. Dosyayı düzeltip yeniden ekleyin.",
+            en: "{file} is not stored, and will be gone after a reload: it cannot be read, so passwords in it cannot be removed. Correct the file, and add it again.",
+        },
         NoSession {
             tr: "Bu adresteki oturum bu tarayıcıda yok. Oturumun sahibinden, Paylaş düğmesiyle oluşturulmuş bir bağlantı isteyin.",
             en: "The session of this address is not stored in this browser. Ask its owner for a link from Share.",
@@ -76,8 +80,8 @@ prova_ui_texts::texts! {
             en: "The moment of the link was not reached in {most} simulation steps, so the run was stopped here. Press Play to go on.",
         },
         NotStored {
-            tr: "Bu oturum {size} MiB'tan büyük olduğu için tarayıcıda saklanmıyor. Koşudan çıkmadan önce indirin.",
-            en: "This session is larger than {size} MiB, so the browser does not store it. Download it before you leave the run.",
+            tr: "Bu oturum {size} MiB'tan büyük olduğu için tarayıcıda saklanmıyor ve dışa aktarılan arşivde yer almıyor. Koşudan çıkmadan önce indirin.",
+            en: "This session is larger than {size} MiB, so the browser does not store it, and an export does not have it. Download it before you leave the run.",
         },
         Unknown {
             tr: "Bağlantıdaki `{name}` bu Prova sürümünde yok. Dersler ve senaryolar ana sayfada listelenir.",

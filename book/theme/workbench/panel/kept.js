@@ -80,7 +80,7 @@ export function cancelEdit(edit) {
   send({ do: "edited", text: edit.text });
 }
 
-/** Hands the text to its command. A text that kubectl rejects is kept, because its copy in the shell does not survive a reload. @param {Page.Edit} edit */
+/** Hands the text to its command. A text that kubectl rejects is kept, so that the next edit of the object goes on with it. @param {Page.Edit} edit */
 export async function finishEdit(edit) {
   // Another tab may have saved the file since the command opened it.
   const file = state.files?.find((own) => own.path === edit.path);

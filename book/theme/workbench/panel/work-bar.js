@@ -1,7 +1,7 @@
 // Leads to Export, Import and the list of the workspace, and says when storing fails or two tabs have collided.
 import { all, button, find, load, make } from "../dom.js";
-import { emit } from "../engine.js";
-import { notify } from "./notices.js";
+import { emit, on } from "../engine.js";
+import { addNotice, notify } from "./notices.js";
 import { isAtRisk, watch } from "../workspace.js";
 
 /** @param {Parameters<typeof Prova.myWork>[0]} action */
@@ -25,6 +25,7 @@ watch({
   onStored: showRisk,
   onConflict: (version) => notify(false, make("p", {}, `{{Bunu başka bir sekme de değiştirdi. Öteki metin saklanan sürümler arasında|Another tab changed this too. The other text is among the kept versions}}: ${version.split("/").pop()}`), openWork()),
 });
+on("file_not_stored", ({ text }) => addNotice(make("p", {}, text)).classList.add("bad"));
 find("#my-work").onclick = () => useWork("list");
 all(".bench main")[0]?.append(make("p", { id: "work-bar", className: "actions" }, openWork(),
   button("{{Dışa aktar|Export}}", () => useWork("export"), "plain"), button("{{İçe aktar|Import}}", () => useWork("import"), "plain")));

@@ -276,6 +276,12 @@ fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
 
     let cut_off = format!("{export}  other: [\n");
     page.send(json!({"add": {"files": [upload_json("cut.yaml", &cut_off)], "purpose": "keep"}}));
+    assert!(expect_string(&page.take_output("file_not_stored")["text"]).contains("cut.yaml"));
+    let invalid = export.replace("name: exported", "name: Not_A_Name");
+    for (name, text) in [("dump.txt", &export), ("invalid.yaml", &invalid)] {
+        page.send(json!({"add": {"files": [upload_json(name, text)], "purpose": "keep"}}));
+        assert!(page.files.contains_key(&format!(".prova/files/dashboard/{name}")));
+    }
     assert!(page.files.values().all(|text| !text.contains(MARKED)));
 }
 

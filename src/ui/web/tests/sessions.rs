@@ -46,6 +46,26 @@ fn a_dropped_manifest_is_stored_before_any_action() {
 }
 
 #[test]
+fn a_dropped_file_with_errors_is_stored_as_it_is() {
+    let broken = format!("{MANIFEST}  other: [\n");
+    for (name, text) in [("mine.yaml", broken.as_str()), ("notes.txt", "a: [\n")] {
+        let mut page = TestPage::open("home");
+        page.send(json!({"add": {"files": [upload_json(name, text)], "purpose": "drop"}}));
+        assert_eq!(page.files[&format!(".prova/files/dashboard/{name}")], text);
+    }
+}
+
+#[test]
+fn an_export_offers_the_download_of_a_session_that_is_too_large() {
+    let large = format!("{MANIFEST}{}", "# A comment.\n".repeat(90_000));
+    let mut page = TestPage::open("home");
+    page.send(json!({"add": {"files": [upload_json("large.yaml", &large)], "purpose": "drop"}}));
+    assert!(expect_string(&page.take_output("file_not_stored")["text"]).contains("1 MiB"));
+    page.send(json!("export"));
+    assert!(expect_string(&page.take_output("unstored")["text"]).contains("Download it"));
+}
+
+#[test]
 fn a_file_written_at_the_prompt_survives_a_reload() {
     let mut page = TestPage::open("scenario=first-pod&at=20s");
     page.enter_line(":kubectl get pods -o name > pods.txt");

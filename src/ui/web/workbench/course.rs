@@ -58,6 +58,7 @@ impl Workbench {
     }
 
     pub(super) fn check(&mut self, answers: Texts) {
+        self.open.is_following = false;
         let host = &mut self.host;
         let Some(exercise) = &host.grader.exercise else { return };
         if exercise.incident.is_some() {

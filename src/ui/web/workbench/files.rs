@@ -11,7 +11,9 @@ use super::request::Texts;
 use super::{Source, Workbench};
 use crate::effects::SHELL_FILE_PREFIX;
 use crate::moments::unknown_name_message;
+use crate::sessions::STORED_BYTES_MAX;
 use crate::store::file_name;
+use crate::texts::WebMessage;
 use crate::workspace::{files_folder, kept_version_of};
 
 /// A file of the editor. `book/theme/workbench-protocol.d.ts` describes its fields.
@@ -82,6 +84,23 @@ impl Workbench {
         }
     }
 
+    /// The shell's files that are stored with the run. Reports each one that cannot be stored, once.
+    pub(super) fn files_outside_folder(&mut self) -> Texts {
+        let files = self.host.app.shell().map(|shell| shell.files_outside_folder());
+        let mut texts = Texts::new();
+        for (path, bytes) in files.unwrap_or_default() {
+            // A file that fills the storage would keep the whole run from being stored.
+            if bytes.len() <= STORED_BYTES_MAX
+                && let Ok(text) = str::from_utf8(&bytes)
+            {
+                texts.insert(path, text.to_owned());
+            } else if self.open.unstored_files.insert(path.clone()) {
+                self.host.warn_of_unstored_file(&path, WebMessage::FileNotStored);
+            }
+        }
+        texts
+    }
+
     pub(super) fn save_files(&mut self, files: &Texts) -> Result<(), String> {
         for (name, text) in files {
             let Some(exercise) = &self.host.grader.exercise else {
@@ -93,6 +112,7 @@ impl Workbench {
             if !self.is_editable(&path) {
                 return Err(unknown_name_message(name, self.host.lang()));
             }
+            self.open.is_following = false;
             self.host.write_and_grade_file(&path, text);
         }
         Ok(())

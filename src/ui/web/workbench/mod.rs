@@ -27,7 +27,7 @@ mod saved_work;
 mod terminal;
 mod undo;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use prova_figures::{FaultToggle, FigureSpec};
 use prova_kernel::SimTime;
@@ -114,6 +114,8 @@ struct Activity {
     is_following: bool,
     /// The shell's files after the last response.
     files: Texts,
+    /// The shell's files of which the student has been told that they are not stored.
+    unstored_files: BTreeSet<String>,
     /// The run number, step and time for which the figure was last rendered, and whether it was playing.
     drawn: Option<(usize, u64, u64, bool)>,
     reserved_height: i32,

@@ -220,6 +220,12 @@ impl Workbench {
             if !self.restore_work() {
                 self.greet();
             }
+        } else if let Some(work) = self.open.saved.clone().filter(|_| self.open.is_following) {
+            // After a reload, the grader may go on to a seed that fails. A check by the student starts afresh.
+            self.restore_experiments(&work);
+        }
+        if self.is_changed() && matches!(self.open.source, Source::Exercise) {
+            return;
         }
         if self.now() == SimTime::ZERO {
             self.host.app.seek(time_of(STARTUP_MILLIS.min(until / 4)), None);

@@ -2,13 +2,14 @@
 //!
 //! Each scene has a file `.prova/workbench-run-ID.json`, which keeps the last 16 KiB of its terminal.
 //!
-//! For an exercise, only the shell's state is stored here. The cluster is rebuilt from the exercise's files
-//! or journal.
+//! An exercise's cluster is rebuilt from its files, and the steps are the student's experiments on it. An
+//! incident has no steps here, because its journal holds them.
 
 use prova_kernel::SimTime;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::request::Texts;
 use super::terminal::{role_of, style_of};
 use super::undo::DiscardedSteps;
 use super::{Source, Step, Workbench};
@@ -36,6 +37,9 @@ pub(super) struct SavedWork {
     kubeconfig: Option<String>,
     /// The commands that restore the shell's directory, variables and aliases.
     shell_settings: Vec<String>,
+    /// The shell's files outside the editor's folder, such as those in `/tmp`, by absolute path.
+    #[serde(skip_serializing_if = "Texts::is_empty")]
+    other_files: Texts,
     /// Whether the scenario's own steps were removed.
     is_unscripted: bool,
     /// The time after which the scenario's own steps were removed. Work that was stored without it keeps the whole
@@ -107,7 +111,9 @@ impl Workbench {
     /// Restores the student's saved work. Returns whether there was any.
     pub(super) fn restore_work(&mut self) -> bool {
         let Some(work) = self.read_work(&storage_name(&self.open.id)) else { return false };
-        if !matches!(self.open.source, Source::Exercise) {
+        if matches!(self.open.source, Source::Exercise) {
+            self.restore_experiments(&work);
+        } else {
             let end = SimTime::from_nanos(work.end_nanos).min(END_MAX);
             if work.is_unscripted {
                 self.remove_script();
@@ -126,6 +132,8 @@ impl Workbench {
             (self.open.spec.pace, self.open.is_playing) = (work.pace.max(1), work.is_playing);
         }
         if let Some(shell) = self.host.app.shell_mut() {
+            // The files come first, because the settings may change into their directory.
+            work.other_files.iter().for_each(|(path, text)| shell.restore_file(path, text));
             shell.restore_settings(work.kubeconfig.as_deref(), &work.shell_settings);
         }
         self.host.app.clear_prompt();
@@ -136,6 +144,22 @@ impl Workbench {
         (self.open.is_touched, self.open.is_following) = (true, true);
         self.open.saved = Some(work);
         true
+    }
+
+    /// Repeats the stored steps on the run that the grader has opened.
+    pub(super) fn restore_experiments(&mut self, work: &SavedWork) {
+        if self.host.app.is_in_incident() || self.steps() == work.steps {
+            return;
+        }
+        let end = SimTime::from_nanos(work.end_nanos).min(END_MAX);
+        if let Err(error) = self.replace_steps(&work.steps, end) {
+            return self.host.warn(error);
+        }
+        if self.is_changed() {
+            self.host.app.seek(SimTime::from_nanos(work.at_nanos), None);
+            self.open.spec.until = work.until_millis.min(super::player::millis_of(self.end()));
+            self.open.is_playing = work.is_playing;
+        }
     }
 
     /// Keeps the stored run under another name, so that the scene or the task starts over.
@@ -208,7 +232,10 @@ impl Workbench {
         if let Some(settings) = self.host.app.shell_mut().and_then(|shell| shell.settings()) {
             (work.kubeconfig, work.shell_settings) = settings;
         }
-        if !matches!(self.open.source, Source::Exercise) {
+        work.other_files = self.files_outside_folder();
+        if matches!(self.open.source, Source::Exercise) && !self.is_changed() {
+            work.steps.clear();
+        } else {
             (work.steps, work.undo_counts) = (self.steps(), self.open.undo_counts.clone());
             work.discarded.clone_from(&self.open.discarded);
             (work.pace, work.is_playing) = (self.open.spec.pace, self.open.is_playing);

@@ -51,6 +51,27 @@ fn a_reset_keeps_the_run() {
 }
 
 #[test]
+fn files_outside_the_working_folder_survive_a_reload() {
+    for place in [first_pod("1/a"), exercise("01-a"), exercise("03-x")] {
+        let mut bench = Bench::open(place.clone());
+        bench.run("mkdir /tmp/own; cd /tmp/own; echo one > a.txt; echo two > ~/b.txt");
+        assert_has(&bench.reload(place).run("echo $(cat a.txt)-$(cat ~/b.txt)"), "one-two");
+    }
+}
+
+#[test]
+fn experiments_on_an_exercise_last_until_its_next_check() {
+    let list = "kubectl get configmaps -o name";
+    let mut bench = Bench::open(exercise("01-a"));
+    bench.run("kubectl create configmap mine");
+    let mut bench = bench.reload(exercise("01-a"));
+    assert_has(&bench.run(list), "configmap/mine");
+    let mut bench = bench.reload(exercise("01-a"));
+    bench.send(json!({"do": "save", "files": {"bilet.yaml": MANIFEST}}));
+    assert!(!bench.reload(exercise("01-a")).run(list).contains("configmap/mine"));
+}
+
+#[test]
 fn an_edit_applies_to_the_translation_of_its_manifest() {
     let mut bench = Bench::open(first_pod("1/a"));
     bench.send(json!({"do": "save", "files": {"mine.yaml": "# edited"}}));
