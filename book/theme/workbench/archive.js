@@ -1,7 +1,7 @@
 // Writes the workspace as a ZIP archive, and merges an archive or loose files into it.
 import { make } from "./dom.js";
 import { uncheckedIn } from "./memory.js";
-import { ANSWERS, DRAFTS, NOTES, files, importedTimes, isPageFile, keep, originalOf, savedAt, write } from "./workspace.js";
+import { DRAFTS, NOTES, files, importedTimes, isPageFile, keep, originalOf, savedAt, write } from "./workspace.js";
 
 export const BYTES_MAX = 64 << 20;
 export const TOO_LARGE = "{{Sayfa en çok 64 MiB'lık dosya açar; daha büyük dosyalar için kurulu programı kullanın.|The page opens up to 64 MiB; use the installed program for more.}}";
@@ -108,10 +108,18 @@ export async function exportWork(host, isWhole) {
   if (tasks) host.tell(`{{Şu görevlerde denetlenmemiş metniniz var|These tasks have text that you have not checked}}: ${tasks}. ${fate}`);
 }
 
+/** Whether a draft, an answer or a note has the form that the pages expect. @param {string} name @param {string} text */
+function isReadable(name, text) {
+  try {
+    const value = JSON.parse(text);
+    return name.startsWith(NOTES) || typeof value?.[name.startsWith(DRAFTS) ? "text" : "value"] === "string";
+  } catch {
+    return false;
+  }
+}
+
 /** Adds a draft, an answer or a note. If the workspace has another one, that stays. Returns the name of a kept version. @param {string} name @param {string} text */
 function adopt(name, text) {
-  const value = JSON.parse(text);
-  if (name.startsWith(DRAFTS) && typeof value?.text !== "string" || name.startsWith(ANSWERS) && typeof value?.value !== "string") throw new Error(name);
   if (!files.has(name)) write({ [name]: text });
   else if (files.get(name) !== text && !name.startsWith(NOTES)) return keep(originalOf(name) ?? name, text, ".gelen");
   return undefined;
@@ -127,10 +135,11 @@ export async function importWork(host, chosen) {
     const pageName = (/** @type {string} */ name) => [name.slice(name.indexOf(".prova/"))].find(isPageFile);
     const others = entries.filter(([name]) => !pageName(name));
     if (others.length) await host.importFiles(await Promise.all(others.map(([name, bytes]) => upload(name, bytes))));
-    const kept = entries.flatMap(([name, bytes]) => {
-      const own = pageName(name);
-      return own && adopt(own, new TextDecoder().decode(bytes)) || [];
-    });
+    const texts = entries.map(([path, bytes]) => ({ name: pageName(path) ?? "", bytes })).filter(({ name }) => name)
+      .map(({ name, bytes }) => ({ name, text: new TextDecoder().decode(bytes) }));
+    const damaged = texts.filter(({ name, text }) => !isReadable(name, text));
+    const kept = texts.filter((file) => !damaged.includes(file)).flatMap(({ name, text }) => adopt(name, text) ?? []);
+    if (damaged.length) throw new Error(damaged.map(({ name }) => name).join(", "));
     if (kept.length) host.tell(`{{Buradaki taslaklar farklı olduğu için korundu. İçe aktarılanlar saklanan sürümler arasında|The drafts here differ, and stay. The imported ones are among the kept versions}}: ${kept.join(", ")}`);
     else if (!others.length) host.tell(`{{İçe aktarılan dosya sayısı|Files imported}}: ${entries.length}`);
   } catch (error) {
