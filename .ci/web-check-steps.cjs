@@ -20,27 +20,44 @@ class Profile {
     this.program = program;
     this.folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-web-"));
     this.downloads = 0;
+    /** Two blank pages, in a process each, that open the tabs in turn and hold the compiled engine between checks. @type {Tab[]} */
+    this.openers = [];
+    this.opened = 0;
+  }
+
+  /** A tab shares its opener's process, and so need not compile the engine again. @param {string} url */
+  async openFromBlankPage(url) {
+    const opener = this.openers[this.opened++ % this.openers.length];
+    const [page] = await Promise.all([opener.waitForEvent("popup"), opener.evaluate((own) => void Object.assign(globalThis, { tab: open(own) }), url)]);
+    await page.waitForLoadState();
+    return page;
   }
 
   /** Opens a page in a new tab. @param {string} address Relative to the Turkish edition. @param {{ width: number, height: number }} [screen] */
   async open(address, screen) {
-    const page = await this.context.newPage();
+    const page = screen ? await this.context.newPage() : await this.openFromBlankPage(this.site + address);
     page.on("dialog", (dialog) => dialog.accept());
-    if (screen) await page.setViewportSize(screen);
-    await page.goto(this.site + address);
+    if (screen) await page.setViewportSize(screen).then(() => page.goto(this.site + address));
     if (address.includes("workbench.html")) await page.locator("#next[aria-disabled=false]").waitFor();
     return page;
   }
 
   /** Closes all tabs, and replaces the storage. @param {Record<string, string>} entries */
   async empty(entries = {}) {
-    for (const page of this.context.pages()) await page.close();
-    const page = await this.open("blank.html");
-    await page.evaluate((own) => {
+    for (const opener of this.openers) await opener.evaluate("void (globalThis.engine ??= globalThis.tab?.Prova?.compiledModule)");
+    for (const page of this.context.pages()) if (!this.openers.includes(page)) await page.close();
+    while (this.openers.length < 2) {
+      const opener = await this.context.newPage();
+      await opener.goto(`${this.site}blank.html`);
+      this.openers.push(opener);
+    }
+    this.opened = 0;
+    await this.openers[0].evaluate((own) => {
       localStorage.clear();
       Object.assign(localStorage, own);
     }, entries);
-    await page.close();
+    // Each process has its own cache of the storage.
+    for (const opener of this.openers) await opener.waitForFunction((count) => localStorage.length === count, Object.keys(entries).length, { polling: 50 });
   }
 
   /** Returns the path of the file that a click downloads. @param {Tab} page @param {string} selector */
