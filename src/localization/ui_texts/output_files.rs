@@ -40,6 +40,14 @@ crate::texts! {
             tr: "Önceki bir oturum {file} dosyasında saklı; senaryoya dönüştürmek için: prova new --from {shell_file} onceki.ron",
             en: "An earlier session is kept in {file}; to make it a scenario: prova new --from {shell_file} earlier.ron",
         },
+        SessionRescued {
+            tr: "{error}; oturum şimdilik {file} dosyasına kaydediliyor",
+            en: "{error}; for now the session is saved in {file}",
+        },
+        SessionInMemory {
+            tr: "{error}; son değişiklikler şimdilik yalnızca bellekte. Yazma yeniden denenecek; başka bir yere kaydetmek için: {command}",
+            en: "{error}; the latest changes are only in memory for now. Writing is retried; to save elsewhere: {command}",
+        },
         SessionNotSaved {
             tr: "oturum kaydedilemedi: {why}",
             en: "the session is not kept: {why}",

@@ -100,14 +100,6 @@ crate::texts! {
             tr: "--resume tek bir oturum dosyası (.ron) alır; bildirim dosyalarını sunucu başladıktan sonra kubectl ile uygulayın",
             en: "--resume takes one session file (.ron); apply manifests with kubectl once the server runs",
         },
-        WrittenElsewhere {
-            tr: "{error}; oturum şimdilik {file} dosyasına kaydediliyor",
-            en: "{error}; for now the session is saved in {file}",
-        },
-        NotWritten {
-            tr: "{error}; son değişiklikler şimdilik yalnızca bellekte. Yazma yeniden denenecek; başka bir yere kaydetmek için: prova clock save DOSYA",
-            en: "{error}; the latest changes are only in memory for now. Writing is retried; to save elsewhere: prova clock save FILE",
-        },
         OnlyKubectl {
             tr: "bir vakada küme yalnızca kubectl ile değiştirilebilir; örnek: prova clock do 'kubectl(\"get pods\")'",
             en: "in an incident only kubectl may change the cluster; example: prova clock do 'kubectl(\"get pods\")'",

@@ -186,6 +186,10 @@ crate::texts! {
             tr: "Arka plandaki bir iş henüz bitmedi; kalan komutları çalışmadı. Bitmesini beklemek için wait, izleme gibi hiç bitmeyen bir işi sonlandırmak için kill %1 kullanın.",
             en: "A background job has not finished, so any remaining commands have not run. Use wait to let it finish, or kill %1 to end one that never does, such as a watch.",
         },
+        ListenerStopped {
+            tr: "Arka planda çalışan kubectl port-forward ya da kubectl proxy, kabukla birlikte sonlandırıldı.",
+            en: "A kubectl port-forward or kubectl proxy in the background was stopped with the shell.",
+        },
         StillWaits {
             tr: "{limit} sanal süre geçti, komut hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit ile daha uzun beklenebilir)",
             en: "the command was still waiting after {limit} of virtual time; bound it with: timeout 30 COMMAND (in prova shell, --limit allows longer)",

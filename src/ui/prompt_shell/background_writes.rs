@@ -36,6 +36,10 @@ fn is_writing(job: &Job) -> bool {
     }
 }
 
+fn is_listening(job: &Job) -> bool {
+    matches!(&job.program, Program::Kubectl(process) if process.is_listening())
+}
+
 impl Workstation {
     /// Asks the front end to advance the clock until each background job has ended or is only watching.
     pub fn finish_background_writes(&mut self) {
@@ -56,9 +60,12 @@ impl Workstation {
         if jobs.peek().is_none() {
             return self.table.has_background_jobs();
         }
-        let is_listening =
-            |job: &Job| matches!(&job.program, Program::Kubectl(process) if process.is_listening());
         !jobs.all(is_listening) || self.network.has_background_request()
+    }
+
+    /// Whether `kubectl port-forward` or `kubectl proxy` runs in the background.
+    pub fn has_listening_job(&self) -> bool {
+        self.jobs.values().any(|job| job.is_background && is_listening(job))
     }
 
     /// Whether the wait that [`Self::finish_background_writes`] has requested still goes on.

@@ -95,6 +95,22 @@ fn dashboard_session_is_named_and_outlives_its_manifest() {
 }
 
 #[test]
+fn dashboard_session_continues_in_its_namespace() {
+    let dir = test_dir("dashboard-namespace");
+    let keys = "K\nkubectl create ns lab\nkubectl config set-context --current --namespace=lab\n\
+                kubectl create configmap a\nkubectl create configmap b\n\nq\nq\n";
+    assert_exits(0, &mut command("prova dashboard green.ron --plain", &dir), keys);
+    let mut shell = command("prova shell --resume .prova/oturum.ron", &dir);
+    let output = assert_exits(0, &mut shell, "kubectl get cm/a cm/b -o jsonpath={..namespace}\n");
+    assert_eq!(stdout_text(&output), "lab lab");
+
+    let keys = "K\nkubectl get cm/a -o jsonpath=in-{.metadata.namespace}\n\nq\nq\n";
+    let mut dashboard = command("prova dashboard .prova/oturum.ron --at 20s --plain", &dir);
+    let screens = stdout_text(&assert_exits(0, &mut dashboard, keys));
+    assert!(screens.contains("in-lab"), "{screens}");
+}
+
+#[test]
 fn piped_script_leaves_nothing() {
     let dir = test_dir("piped-script");
     assert_exits(0, &mut command("prova shell", &dir), "kubectl create configmap a\n");

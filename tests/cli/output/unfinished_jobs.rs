@@ -132,5 +132,7 @@ fn sleeping_job_gets_two_minutes_and_any_job_that_is_cut_short_is_reported() {
         let output = assert_exits(0, &mut shell, &format!("{job} &\n"));
         assert_eq!(stdout_text(&output).contains("done"), is_done, "{job}");
         assert_eq!(stderr_text(&output).contains("has not finished"), is_reported, "{job}");
+        let is_stopped = stderr_text(&output).contains("was stopped with the shell");
+        assert_eq!(is_stopped, job == "kubectl proxy", "{job}");
     }
 }

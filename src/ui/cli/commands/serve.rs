@@ -114,8 +114,7 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         namespace.poll(&mut server, &mut timeline);
         server.clock.tick(&mut timeline);
         server.poll(&mut timeline);
-        if let Some(warning) = server.recorder.as_mut().and_then(|recorder| recorder.warning.take())
-        {
+        if let Some(warning) = server.recorder.as_mut().and_then(SessionRecorder::take_warning) {
             screen.error(&warning);
         }
     }

@@ -113,6 +113,7 @@ fn open_shell(
     if is_typed || save.is_some() {
         recorder = SessionRecorder::create(&session, &timeline, save, resumed, screen)?;
     }
+    recorder.iter_mut().for_each(SessionRecorder::use_shell_commands);
     if is_typed {
         recorder.iter_mut().for_each(SessionRecorder::remember_name);
     }

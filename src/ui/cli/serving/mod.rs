@@ -9,25 +9,22 @@
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
 //! | `clock_endpoints` `clock_steps` | the endpoints under `/prova/v1/`; the steps of `clock do` |
-//! | `session_recorder` `growing_scenario` | recording the session to a scenario file while it runs |
+//! | `session_recorder` | naming the files of the session while it runs |
 //! | `kubeconfig_location` | writing and finding the kubeconfig |
 //! | `served_namespace` | the namespace that a client has made current |
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `shell_driver` | running the student's shell |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session as scenario files; starting the cluster |
-//! | `save_schedule` | when a changed session is written |
 
 #![expect(clippy::disallowed_types, reason = "clients use the wall clock")]
 
 pub(super) mod boot_served_cluster;
 pub(super) mod clock_endpoints;
 mod clock_steps;
-mod growing_scenario;
 pub(super) mod kubeconfig_location;
 pub(super) mod kubectl_driver;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;
-pub(super) mod save_schedule;
 pub(super) mod served_namespace;
 pub(super) mod session_recorder;
 pub(super) mod shell_driver;

@@ -17,9 +17,9 @@ use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::growing_scenario::format_until;
 use crate::cli::input_sources::{InputSources, check_extension, list_dir};
 use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::growing_scenario::format_until;
 use crate::cli::output::{atomic_write, private_files};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::read_text_file;

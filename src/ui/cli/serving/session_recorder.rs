@@ -1,63 +1,49 @@
-//! Keeps the scenario files that record a session of `prova shell` or `prova serve` up to date while it runs.
+//! Decides whether, and under which names, a session of `prova shell` or `prova serve` is saved while it runs.
 //!
-//! After SIGKILL or a crash, a file is complete but padded with blank space. A session lasts at least as long as
-//! the scenario that it started from.
-//! On a full disk, the file stays valid, a copy goes to the temporary folder, and the write is tried again every
-//! second.
+//! A session lasts at least as long as the scenario that it started from.
 
 use std::io::ErrorKind;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
-use crate::kernel::SimTime;
 use crate::runner::{Run, Timeline};
-use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::boot_served_cluster::report_failure;
-use super::growing_scenario::{GrowingScenario, WriteFile};
 use super::save_as_scenario::{
     SavedScenarioFile, ServedSession, branch_name, remember_named_session,
 };
-use super::save_schedule::SaveSchedule;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::output::file_error::write_error_mapper;
-use crate::cli::output::private_files::RescueCopy;
+use crate::cli::output::growing_scenario::{GrowingScenario, SessionTimes};
+use crate::cli::output::session_writer::{Revision, Session, SessionState, SessionWriter, Store};
 use crate::cli::output::{atomic_write, private_files};
-
-/// The pause after a failed write, because each attempt renders the whole session.
-pub(crate) const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// After this many appended steps of loops, the file is rewritten, which merges them.
-const MAX_APPENDED_LOOP_STEPS: usize = 60;
 
 #[derive(Debug, Default)]
 pub(crate) struct SessionRecorder {
     lang: Lang,
+    writer: SessionWriter,
+    names: FileNames,
+    is_resumed: bool,
+    /// Whether a command has moved the clock of a resumed session. Time that passes by itself is no change.
+    has_moved_clock: bool,
+    /// Stays true after the user has undone every change, because the file must follow that too.
+    has_been_changed: bool,
+}
+
+#[derive(Debug, Default)]
+struct FileNames {
     /// The session's file. Without `--save`, it is chosen at the first change.
-    name: Option<String>,
+    session: Option<String>,
     /// Whether the file contains this session, and may therefore be overwritten.
     owns_file: bool,
     /// Whether `--resume` is yet to be told of the name that `--save` gave.
     remembers_name: bool,
-    /// The open file, if it is up to date.
-    file: Option<GrowingScenario>,
-    schedule: SaveSchedule,
-    /// The time at which the file's session continues.
-    clock: SimTime,
-    is_resumed: bool,
-    /// Whether a command has moved the clock of a resumed session. Time that passes by itself is no change.
-    has_moved_clock: bool,
-    appended_loop_steps: usize,
-    kubeconfig: Option<String>,
-    /// The number of trial Jobs that had begun when the file was last rewritten.
-    trial_count: usize,
-    branch_files: Vec<String>,
-    failed_at: Option<Instant>,
-    rescue: RescueCopy,
-    /// The warning to show to the user. It names a new branch file or the first of a series of failed writes.
-    pub(crate) warning: Option<String>,
+    branches: Vec<String>,
+    is_for_shell: bool,
+    /// The warning to show to the user. It names a new branch file, or the first of a series of failed writes.
+    warning: Option<String>,
 }
 
 /// What became of a session when its command ended.
@@ -94,8 +80,7 @@ impl SessionRecorder {
         let name = save.clone().filter(|_| !owns_file).unwrap_or_else(|| session.unused_name());
         match session.check_can_save(timeline, &name, screen.lang) {
             Ok(()) => Ok(Some(SessionRecorder {
-                name: save,
-                owns_file,
+                names: FileNames { session: save, owns_file, ..FileNames::default() },
                 is_resumed: resumed.is_some(),
                 ..SessionRecorder::new(screen.lang)
             })),
@@ -109,7 +94,17 @@ impl SessionRecorder {
 
     /// Lets a later `--resume` without a file find the session, even if `--save` has named it.
     pub(crate) fn remember_name(&mut self) {
-        self.remembers_name = self.name.is_some();
+        self.names.remembers_name = self.names.session.is_some();
+    }
+
+    /// Makes warnings name the shell's commands, and not those of `prova serve`.
+    pub(crate) const fn use_shell_commands(&mut self) {
+        self.names.is_for_shell = true;
+    }
+
+    /// The warning that the user has not seen yet.
+    pub(crate) const fn take_warning(&mut self) -> Option<String> {
+        self.names.warning.take()
     }
 
     /// Call this when a command sleeps or rewinds.
@@ -119,7 +114,7 @@ impl SessionRecorder {
 
     /// Call this when no command or job runs, so that the last requests of a loop are saved at once.
     pub(super) const fn on_idle(&mut self) {
-        self.schedule.end_wait();
+        self.writer.end_loop_delay();
     }
 
     fn has_changes(&self, session: &ServedSession, run: &Run) -> bool {
@@ -127,29 +122,19 @@ impl SessionRecorder {
             || self.has_moved_clock
             || !session.branches.is_empty()
             || session.kubeconfig.is_some()
-            || self.kubeconfig.is_some()
+            || self.has_been_changed
     }
 
     /// Writes the changes since the last call. The session will continue at the time of `run`, which must have
     /// performed all actions of the current branch.
     pub(super) fn record(&mut self, session: &ServedSession, run: &Run) {
-        let is_waiting = self.failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY)
-            || self.is_same_except_steps(session) && self.schedule.can_wait(run);
-        if is_waiting || !self.has_changes(session, run) {
+        if !self.has_changes(session, run) {
             return;
         }
-        let Err(error) = self.write_changes(session, run) else {
-            self.failed_at = None;
-            return self.rescue.remove();
-        };
-
-        let copy = self.rescue.write(|file| session.scenario_text(run, file, self.lang).ok());
-        if self.failed_at.replace(Instant::now()).is_none() {
-            self.warning = Some(match copy {
-                Some(file) => ServeCommandText::WrittenElsewhere
-                    .fill(self.lang, &[("error", error), ("file", file)]),
-                None => ServeCommandText::NotWritten.fill(self.lang, &[("error", error)]),
-            });
+        self.has_been_changed = true;
+        let mut named = NamedSession { session, run, names: &mut self.names, lang: self.lang };
+        if let Some(warning) = self.writer.update(&mut named, self.lang) {
+            self.names.warning = Some(warning);
         }
     }
 
@@ -166,6 +151,7 @@ impl SessionRecorder {
         let lang = self.lang;
         let (files, failure) = match self.write_final_files(session, run) {
             Ok(files) => {
+                self.take_warning().iter().for_each(|warning| print_stderr(warning));
                 files.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
                 (files, None)
             }
@@ -180,7 +166,7 @@ impl SessionRecorder {
             }
         };
         if !files.is_empty() {
-            self.rescue.remove();
+            self.writer.remove_rescue_copy();
         }
         RecordedSession { file: files.first().map(|saved| saved.name().to_owned()), failure }
     }
@@ -193,104 +179,100 @@ impl SessionRecorder {
         session: &ServedSession,
         run: &Run,
     ) -> Result<Vec<SavedScenarioFile>, String> {
-        if self.has_changes(session, run) {
-            self.write_changes(session, run)?;
+        if !self.has_changes(session, run) {
+            // An empty session must not hide an earlier one from `--resume`.
+            self.names.remembers_name = false;
+            if self.names.session.is_none() {
+                return Ok(Vec::new());
+            }
         }
-        let Some(name) = self.name.clone() else { return Ok(Vec::new()) };
-        let text = session.scenario_text(run, &name, self.lang)?;
-        // If the file is up to date, this write only removes its blank space, so a failure (such as a full
-        // disk) is not an error.
-        let is_up_to_date = self.file.take().is_some() && Path::new(&name).exists();
-        if let Err(error) = self.writer()(Path::new(&name), text.as_bytes())
-            && !is_up_to_date
-        {
-            return Err(write_error_mapper(&name)(error).text(self.lang));
-        }
-        let files = std::iter::once(name).chain(self.branch_files.iter().cloned());
+        let mut named = NamedSession { session, run, names: &mut self.names, lang: self.lang };
+        self.writer.finish(&mut named)?;
+        let files = self.names.session.iter().chain(&self.names.branches).cloned();
         Ok(session.describe_files(run, files, self.lang))
     }
+}
 
-    /// Whether the file has the session's branch and kubeconfig.
-    fn is_same_except_steps(&self, session: &ServedSession) -> bool {
-        self.branch_files.len() == session.branches.len() && self.kubeconfig == session.kubeconfig
-    }
+struct NamedSession<'a> {
+    session: &'a ServedSession,
+    run: &'a Run,
+    names: &'a mut FileNames,
+    lang: Lang,
+}
 
-    fn writer(&self) -> WriteFile {
-        if self.owns_file { private_files::replace } else { private_files::create }
-    }
-
-    fn write_changes(&mut self, session: &ServedSession, run: &Run) -> Result<(), String> {
-        // A deleted file is created again. A file that the user has replaced is not overwritten.
-        if self
-            .file
-            .as_ref()
-            .zip(self.name.as_ref())
-            .is_some_and(|(file, name)| !file.is_at(Path::new(name)))
-        {
-            (self.file, self.owns_file) = (None, false);
-        }
-        let (until, saved_count) = (session.end_time(run), self.schedule.saved_count());
-        let has_same_trials =
-            std::mem::replace(&mut self.trial_count, run.trial_count()) == run.trial_count();
-        let has_new_steps = run.actions().len() > saved_count;
-        // Only after a step of the session is the list known to end with a comma.
-        let can_append = self.is_same_except_steps(session)
-            && self.appended_loop_steps < MAX_APPENDED_LOOP_STEPS
-            && has_same_trials
-            && (saved_count > 0 || !has_new_steps);
-        let steps: Vec<String> = run.actions().steps_from(saved_count).collect();
-        if !run.actions().is_save_due(saved_count, run.now())
-            || steps.iter().any(|step| step.contains(", again: "))
-        {
-            self.appended_loop_steps += steps.len();
-        }
-        let is_appended = self.file.as_mut().filter(|_| can_append).is_some_and(|file| {
-            // Update `until` first, so that the file never has a step after its end time.
-            (run.now() == self.clock || file.set_times(until, run.now()).is_ok())
-                && steps.iter().all(|step| file.push_step(step).is_ok())
-        });
-        if !is_appended {
-            self.rewrite(session, run)?;
-            self.kubeconfig.clone_from(&session.kubeconfig);
-        }
-        self.clock = run.now();
-        self.schedule.mark_saved(run);
-        if std::mem::take(&mut self.remembers_name) {
-            self.name.iter().for_each(|name| remember_named_session(name));
-        }
-        Ok(())
-    }
-
-    fn rewrite(&mut self, session: &ServedSession, run: &Run) -> Result<(), String> {
-        (self.file, self.appended_loop_steps) = (None, 0);
-        let lang = self.lang;
-        let name = self.name.clone().unwrap_or_else(|| session.unused_name());
-        // Save each branch (a history abandoned by rewinding the clock) to its own file first, because the
-        // rewrite removes its steps from the session's file.
-        for branch in session.branches.iter().skip(self.branch_files.len()) {
-            let mut names =
-                (self.branch_files.len() + 1..).map(|number| branch_name(&name, number));
-            let file = names
+impl NamedSession<'_> {
+    /// Saves each new branch (a history abandoned by rewinding the clock) beside the file `name`.
+    fn save_branches(&mut self, name: &str) -> Result<(), String> {
+        for branch in self.session.branches.iter().skip(self.names.branches.len()) {
+            let mut files =
+                (self.names.branches.len() + 1..).map(|number| branch_name(name, number));
+            let file = files
                 .find(|file| !atomic_write::is_path_taken(Path::new(file)))
                 .unwrap_or_default();
-            session.create_file(branch, &file, lang)?;
-            self.warning = Some(ShellText::BranchKept.fill(lang, &[("file", &file)]));
-            self.branch_files.push(file);
-        }
-        let text = session.scenario_text(run, &name, lang)?;
-        match GrowingScenario::write(Path::new(&name), &text, self.writer()) {
-            Ok(file) => (self.name, self.owns_file, self.file) = (Some(name), true, Some(file)),
-            // Another process has created a file with this name since the server started, so warn and retry
-            // with an unused name.
-            Err(error)
-                if error.kind() == ErrorKind::AlreadyExists && name != session.unused_name() =>
-            {
-                (self.name, self.owns_file) = (None, false);
-                self.warning = Some(write_error_mapper(&name)(error).text(lang));
-                return self.rewrite(session, run);
-            }
-            Err(error) => return Err(write_error_mapper(&name)(error).text(lang)),
+            self.session.create_file(branch, &file, self.lang)?;
+            self.names.warning = Some(ShellText::BranchKept.fill(self.lang, &[("file", &file)]));
+            self.names.branches.push(file);
         }
         Ok(())
+    }
+}
+
+impl Session for NamedSession<'_> {
+    fn state(&self) -> SessionState<'_> {
+        SessionState {
+            actions: self.run.actions(),
+            now: self.run.now(),
+            times: SessionTimes { end: self.session.end_time(self.run), clock: self.run.now() },
+            revision: Revision {
+                branch: self.session.branches.len(),
+                kubeconfig: self.session.kubeconfig.clone(),
+                trial_count: self.run.trial_count(),
+            },
+        }
+    }
+
+    fn text(&self, file: &str) -> Option<String> {
+        self.session.scenario_text(self.run, file, self.lang).ok()
+    }
+
+    fn save_command(&self) -> &'static str {
+        if self.names.is_for_shell { "save --session lab.ron" } else { "prova clock save lab.ron" }
+    }
+
+    fn rewrite(
+        &mut self,
+        previous: Option<&GrowingScenario>,
+        store: Store<'_>,
+    ) -> Result<(), String> {
+        // A deleted file is created again. A file that the user has replaced is not overwritten.
+        if previous.is_some_and(|file| !file.is_in_place()) {
+            self.names.owns_file = false;
+        }
+        let name = self.names.session.clone().unwrap_or_else(|| self.session.unused_name());
+        // The branches come first, because the rewrite removes their steps from the session's file.
+        self.save_branches(&name)?;
+
+        let text = self.session.scenario_text(self.run, &name, self.lang)?;
+        let write =
+            if self.names.owns_file { private_files::replace } else { private_files::create };
+        match store(&name, &text, write) {
+            Ok(()) => {
+                if std::mem::take(&mut self.names.remembers_name) {
+                    remember_named_session(&name);
+                }
+                (self.names.session, self.names.owns_file) = (Some(name), true);
+                Ok(())
+            }
+            // Another process has created a file with this name, so warn and retry with an unused name.
+            Err(error)
+                if error.kind() == ErrorKind::AlreadyExists
+                    && name != self.session.unused_name() =>
+            {
+                (self.names.session, self.names.owns_file) = (None, false);
+                self.names.warning = Some(write_error_mapper(&name)(error).text(self.lang));
+                self.rewrite(None, store)
+            }
+            Err(error) => Err(write_error_mapper(&name)(error).text(self.lang)),
+        }
     }
 }

@@ -65,7 +65,7 @@ impl ShellDriver {
                 }
                 // A rewind drops the later actions, so the cursor's run has them all.
                 recorder.record(session, self.timeline.run());
-                recorder.warning.take().iter().for_each(|warning| self.workstation.note(warning));
+                recorder.take_warning().iter().for_each(|warning| self.workstation.note(warning));
             }
         }
         status
@@ -77,11 +77,14 @@ impl ShellDriver {
         Some(recorder.finish(session, &self.timeline, self.timeline.run(), screen))
     }
 
-    /// Call this when the shell ends without giving its background jobs their time.
+    /// Call this when the shell ends. Reports the jobs that end with it, unless the shell has done so.
     pub(crate) fn report_cut_jobs(&self, screen: &mut CliScreen) {
         if self.workstation.has_unfinished_job() && !self.workstation.has_background_wait_expired()
         {
             screen.error(&format!("[prova] {}", ShellText::JobUnfinished.text(screen.lang)));
+        }
+        if self.workstation.has_listening_job() {
+            screen.error(&format!("[prova] {}", ShellText::ListenerStopped.text(screen.lang)));
         }
     }
 

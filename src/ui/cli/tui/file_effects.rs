@@ -25,10 +25,11 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::output::private_files;
 use crate::cli::output::prompt_history::HistoryFile;
+use crate::cli::output::session_writer::SessionWriter;
 use crate::cli::output::unsaved_copies::UnsavedCopies;
 use crate::cli::scenario_paths::expand_home;
 use crate::cli::tui::server::DashboardServer;
-use crate::cli::tui::session_files::{self, SessionAutosave, session_file};
+use crate::cli::tui::session_files::{self, ArchivedFiles, DashboardSession, session_file};
 use crate::cli::workspace_root::locate;
 use crate::cli::{input_sources, kubectl_files, shell_files};
 
@@ -68,7 +69,10 @@ enum WriteTarget {
 pub(crate) struct TerminalHost {
     /// Watches the learner's files.
     pub(crate) watch: ExerciseWatcher,
-    pub(crate) session: SessionAutosave,
+    session_writer: SessionWriter,
+    /// Identifies the scenario that `session_writer` saves; see [`App::open_count`].
+    open_count: usize,
+    archived: ArchivedFiles,
     /// The API server that the `:serve` command starts.
     pub(crate) server: DashboardServer,
     /// The copies of the prompt's files.
@@ -92,14 +96,15 @@ impl TerminalHost {
         }
         let history = HistoryFile::open();
         app.restore_prompt_history(history.entries());
-        let (session, failed) = (SessionAutosave::default(), BTreeMap::new());
         TerminalHost {
             watch: ExerciseWatcher::new(),
-            session,
+            session_writer: SessionWriter::default(),
+            open_count: app.open_count(),
+            archived: ArchivedFiles::default(),
             server: DashboardServer::default(),
             unsaved,
             history,
-            failed,
+            failed: BTreeMap::new(),
             saved: None,
         }
     }
@@ -108,10 +113,57 @@ impl TerminalHost {
     /// them.
     pub(crate) fn autosave(&mut self, app: &mut App) {
         self.history.add(app.take_new_history());
-        if let Some(warning) = self.session.save_if_changed(app) {
+        self.save_session(app);
+        self.unsaved.update(app.shell());
+    }
+
+    /// Writes the session if it has changed.
+    pub(crate) fn save_session(&mut self, app: &mut App) {
+        // Opening another scenario starts a new session.
+        if std::mem::replace(&mut self.open_count, app.open_count()) != app.open_count() {
+            self.session_writer = SessionWriter::default();
+        }
+        let Some(mut session) = DashboardSession::of(app, &mut self.archived) else { return };
+        if let Some(warning) = self.session_writer.update(&mut session, app.look().lang) {
             app.tell(Role::Warning, warning);
         }
-        self.unsaved.update(app.shell());
+    }
+
+    /// Saves the session as the most recent one, and says where it is if that is not the usual file.
+    fn close_session(&mut self, app: &mut App, announce: bool, screen: &mut CliScreen) -> CliExit {
+        let lang = screen.lang;
+        self.save_session(app);
+        let Some(mut session) = DashboardSession::of(app, &mut self.archived) else {
+            return CliExit::Success;
+        };
+        let saved_in = |file: &str| {
+            VersionCompatibilityMessage::SessionSavedElsewhere.fill(lang, &[("file", file)])
+        };
+        if let Err(error) = self.session_writer.finish(&mut session) {
+            if self.saved == app.done() {
+                return CliExit::Success;
+            }
+            let text = match self.session_writer.write_rescue_copy(&session) {
+                Some(file) => format!("{error}\n{}", saved_in(&file)),
+                None => OutputFileText::SessionNotSaved.fill(lang, &[("why", error)]),
+            };
+            screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
+            return CliExit::Io;
+        }
+
+        if session_files::session_text(app, &session_file()).is_none() {
+            return CliExit::Success;
+        }
+        if let Some((file, error)) = &self.archived.fallback {
+            screen.error(&error.text(lang));
+            screen.error(&saved_in(file));
+        } else if announce {
+            screen.print_info(&CliMessage::SessionKept.fill(lang, &[("file", session_file())]));
+            session_files::dashboard_session_hint(lang)
+                .iter()
+                .for_each(|hint| screen.print_info(hint));
+        }
+        CliExit::Success
     }
 
     /// Executes the dashboard's pending effects and returns the event loop's next action.
@@ -212,6 +264,9 @@ impl TerminalHost {
         if app.shell().is_some_and(Workstation::has_background_wait_expired) {
             screen.print_info(ShellText::JobUnfinished.text(lang));
         }
+        if app.shell().is_some_and(Workstation::has_listening_job) {
+            screen.print_info(ShellText::ListenerStopped.text(lang));
+        }
     }
 
     /// Saves the session on exit, prints its path if `announce`, and reports failed writes.
@@ -223,39 +278,8 @@ impl TerminalHost {
     ) -> CliExit {
         self.finish_background_writes(app, screen);
         let lang = screen.lang;
-        let mut exit = CliExit::Success;
-        match self.session.close(app) {
-            Ok(true) if self.session.fallback.is_some() => {
-                if let Some((file, error)) = &self.session.fallback {
-                    screen.error(&error.text(lang));
-                    screen.error(
-                        &VersionCompatibilityMessage::SessionSavedElsewhere
-                            .fill(lang, &[("file", file)]),
-                    );
-                }
-            }
-            Ok(true) if announce => {
-                screen.print_info(&CliMessage::SessionKept.fill(lang, &[("file", session_file())]));
-                session_files::dashboard_session_hint(lang)
-                    .iter()
-                    .for_each(|hint| screen.print_info(hint));
-            }
-            Err(error) if self.saved != app.done() => {
-                let text = match self.session.save_to_temp_dir(app) {
-                    Some(file) => {
-                        let kept = VersionCompatibilityMessage::SessionSavedElsewhere;
-                        format!("{}\n{}", error.text(lang), kept.fill(lang, &[("file", file)]))
-                    }
-                    None => {
-                        OutputFileText::SessionNotSaved.fill(lang, &[("why", error.text(lang))])
-                    }
-                };
-                screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
-                exit = CliExit::Io;
-            }
-            Ok(_) | Err(_) => {}
-        }
-        for file in self.session.moved_files() {
+        let mut exit = self.close_session(app, announce, screen);
+        for file in self.archived.moved() {
             screen.print_info(&OutputFileText::FormerSession.fill(lang, &[("file", file)]));
         }
         for error in self.failed.values() {
@@ -299,7 +323,7 @@ impl TerminalHost {
             result.map_err(write_error_mapper(name)),
         ) {
             app.saved();
-            self.session.on_saved_by_user();
+            self.session_writer.remove_rescue_copy();
             self.saved = app.done();
             let written = CliMessage::Wrote.fill(lang, &[("file", name)]);
             if app.has_background_write() {

@@ -85,7 +85,7 @@ fn next_line(app: &mut App, host: &mut TerminalHost) -> Option<String> {
         let (reader, mut last_tick) = (scope.spawn(read), Instant::now());
         while !reader.is_finished() && app.is_served() {
             host.server.poll(app);
-            host.session.save_if_changed(app);
+            host.save_session(app);
             host.server.wait();
             let elapsed = std::mem::replace(&mut last_tick, Instant::now()).elapsed();
             app.tick(

@@ -147,6 +147,20 @@ impl App {
         Some([self.ui.open_count, session.current, session.timeline().actions().len()])
     }
 
+    /// How many scenarios have been opened.
+    pub const fn open_count(&self) -> usize {
+        self.ui.open_count
+    }
+
+    /// The index of the current branch, if it or another branch has changes that can be saved as a scenario.
+    pub fn branch_to_save(&self) -> Option<usize> {
+        let session = self.ui.session.as_ref()?;
+        let mut savable = session.branches.iter().filter(|branch| branch.text.is_some());
+        let has_changes = session.branches[session.current].text.is_some() && session.is_changed()
+            || savable.any(|branch| !branch.timeline.actions().is_empty());
+        has_changes.then_some(session.current)
+    }
+
     /// Marks the session as saved.
     pub fn saved(&mut self) {
         if let Some(session) = &mut self.ui.session {

@@ -233,7 +233,15 @@ impl KubectlPrompt {
         }
         if self.is_open {
             let lang = ui.display.lang;
-            self.shell.get_or_insert_with(|| Workstation::new(lang, exercise, true)).lang = lang;
+            let start = || {
+                let mut shell = Workstation::new(lang, exercise, true);
+                let plan = ui.session.as_ref().map(|session| session.timeline().run().plan());
+                if let Some(kubeconfig) = plan.and_then(|plan| plan.kubeconfig.as_deref()) {
+                    shell.restore_kubeconfig(kubeconfig);
+                }
+                shell
+            };
+            self.shell.get_or_insert_with(start).lang = lang;
         }
     }
 

@@ -8,7 +8,7 @@
 use std::fs::{File, Metadata, OpenOptions};
 use std::io::{self, ErrorKind, Seek as _, SeekFrom, Write as _};
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::kernel::SimTime;
 use crate::scenario::insert_source_entry::{field_span, with_field};
@@ -20,25 +20,35 @@ const TIME_BYTES: usize = 48;
 const MIN_BLANK_BYTES: usize = 16 * 1024;
 
 /// Creates or replaces a file atomically.
-pub(super) type WriteFile = fn(&Path, &[u8]) -> io::Result<()>;
+pub(crate) type WriteFile = fn(&Path, &[u8]) -> io::Result<()>;
+
+/// The values of [`TIME_FIELDS`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SessionTimes {
+    pub(crate) end: SimTime,
+    /// The time at which the session continues.
+    pub(crate) clock: SimTime,
+}
 
 #[derive(Debug)]
-pub(super) struct GrowingScenario {
+pub(crate) struct GrowingScenario {
+    path: PathBuf,
     file: File,
+    contents: Vec<u8>,
     /// The position of the value of each of [`TIME_FIELDS`] that the file has.
     time_offsets: [Option<usize>; 2],
     blank: Range<usize>,
 }
 
 /// Formats an end time as the value of a scenario's `until` field.
-pub(super) fn format_until(end: SimTime) -> String {
+pub(crate) fn format_until(end: SimTime) -> String {
     format!("\"{}\"", end.since(SimTime::ZERO))
 }
 
 impl GrowingScenario {
-    /// Writes a scenario. Steps can be added only if its `steps` end with a comma. The blank space is as large as the text, so the file
-    /// doubles at each rewrite and all rewrites together take linear time.
-    pub(super) fn write(path: &Path, text: &str, write: WriteFile) -> io::Result<GrowingScenario> {
+    /// Writes a scenario. Steps can be added only if its `steps` end with a comma. The blank space is as large as
+    /// the text, so the file doubles at each rewrite and all rewrites together take linear time.
+    pub(crate) fn write(path: &Path, text: &str, write: WriteFile) -> io::Result<GrowingScenario> {
         let with_steps =
             field_span(text, "steps").is_none().then(|| with_field(text, &["steps"], "[]"));
         let text = with_steps.as_ref().and_then(Option::as_deref).unwrap_or(text);
@@ -52,13 +62,17 @@ impl GrowingScenario {
         let steps = field_span(&text, "steps").ok_or(ErrorKind::InvalidData)?;
         let (before, after) = text.split_at(text[..steps.end - 1].trim_end().len());
         let write_with = |size: usize| {
-            write(path, [before, &" ".repeat(size), after].concat().as_bytes()).map(|()| size)
+            let contents = [before, &" ".repeat(size), after].concat().into_bytes();
+            write(path, &contents).map(|()| contents)
         };
         // If the write fails, retry without the blank space, because a nearly full disk may still fit the
         // text.
-        let size = write_with(text.len().max(MIN_BLANK_BYTES)).or_else(|_| write_with(0))?;
+        let contents = write_with(text.len().max(MIN_BLANK_BYTES)).or_else(|_| write_with(0))?;
+        let size = contents.len() - text.len();
         Ok(GrowingScenario {
+            path: path.to_owned(),
             file: OpenOptions::new().write(true).open(path)?,
+            contents,
             time_offsets: TIME_FIELDS.map(|field| {
                 let start = field_span(&text, field)?.start;
                 Some(start + if start > steps.start { size } else { 0 })
@@ -67,17 +81,25 @@ impl GrowingScenario {
         })
     }
 
-    /// Whether `path` still refers to the open file. This compares the size and the modification time,
-    /// because they are available on every platform.
-    pub(super) fn is_at(&self, path: &Path) -> bool {
+    /// Whether the file has been neither replaced, deleted nor resized. This compares the size and the modification
+    /// time, because they are available on every platform.
+    pub(crate) fn is_in_place(&self) -> bool {
         let identity = |metadata: Metadata| (metadata.len(), metadata.modified().ok());
-        self.file.metadata().map(identity).ok() == path.metadata().map(identity).ok()
+        let Ok(open) = self.file.metadata() else { return false };
+        open.len() == self.contents.len() as u64
+            && self.path.metadata().map(identity).is_ok_and(|named| named == identity(open))
+    }
+
+    /// The bytes that have been written.
+    pub(crate) fn contents(&self) -> &[u8] {
+        &self.contents
     }
 
     /// Sets the session's end, and the time at which it continues.
     ///
     /// Errors: the file lacks a field that is needed, or an I/O error.
-    pub(super) fn set_times(&mut self, end: SimTime, clock: SimTime) -> io::Result<()> {
+    pub(crate) fn set_times(&mut self, times: SessionTimes) -> io::Result<()> {
+        let SessionTimes { end, clock } = times;
         let padded = |time: SimTime| format!("{:TIME_BYTES$}", format_until(time));
         let [until_offset, clock_offset] = self.time_offsets;
         self.write_at(until_offset.ok_or(ErrorKind::InvalidData)?, &padded(end))?;
@@ -91,7 +113,7 @@ impl GrowingScenario {
     /// Appends a step to the file.
     ///
     /// Errors: the step does not fit into the blank space or on one line, or an I/O error.
-    pub(super) fn push_step(&mut self, step: &str) -> io::Result<()> {
+    pub(crate) fn push_step(&mut self, step: &str) -> io::Result<()> {
         let line = format!("\n//      {step},");
         if line.len() > self.blank.len() || step.contains(['\n', '\r']) {
             return Err(ErrorKind::InvalidInput.into());
@@ -104,6 +126,8 @@ impl GrowingScenario {
 
     fn write_at(&mut self, offset: usize, text: &str) -> io::Result<()> {
         self.file.seek(SeekFrom::Start(offset as u64))?;
-        self.file.write_all(text.as_bytes())
+        self.file.write_all(text.as_bytes())?;
+        self.contents[offset..offset + text.len()].copy_from_slice(text.as_bytes());
+        Ok(())
     }
 }
