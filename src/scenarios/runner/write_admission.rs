@@ -118,3 +118,43 @@ impl Timeline {
         self.blocked_write.take()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use crate::kernel::SimTime;
+    use crate::scenario::load::parse_action;
+    use crate::simulation_texts::Lang;
+    use crate::{UserAction, UserActions};
+
+    /// Each step follows its predecessor after some milliseconds. Path 0 stands for a step that is no request.
+    fn actions(steps: impl IntoIterator<Item = (u64, u8)>) -> UserActions {
+        let (mut actions, mut millis) = (UserActions::default(), 0);
+        for (gap, path) in steps {
+            let words = match path {
+                0 => "heal".to_owned(),
+                _ => format!("request(method: \"DELETE\", path: \"/api/v1/nodes/n{path}\")"),
+            };
+            millis += gap;
+            let action = UserAction::new(parse_action(&words, Lang::En).unwrap(), words);
+            actions.push(SimTime::from_nanos(millis * 1_000_000), action);
+        }
+        actions
+    }
+
+    #[test]
+    fn a_long_loop_counts_as_few_entries() {
+        assert!(actions((0..1000).map(|_| (50, 1))).size().entries < 10);
+    }
+
+    proptest! {
+        #[test]
+        fn a_file_never_has_more_entries_than_were_counted(
+            steps in prop::collection::vec((0..8_u64, 0..4_u8), 0..150),
+        ) {
+            let actions = actions(steps);
+            prop_assert!(actions.steps_from(0).count() as u64 <= actions.size().entries);
+        }
+    }
+}
