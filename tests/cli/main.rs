@@ -15,6 +15,7 @@ use serde_json::Value;
 mod allocator;
 mod ask;
 mod catalog;
+mod command_spellings;
 mod control_plane;
 mod conventions;
 mod copied_scenarios;

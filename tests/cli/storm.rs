@@ -184,11 +184,26 @@ fn duplicate_statefulset_pod_is_allowed_only_after_force_deletion() {
         let both = [steps("n1"), steps("n2")];
         both.into_iter().max().unwrap()
     };
-    let (exit, printed) = check_after("5", r#"delete("pod/db-0", grace: "0s")"#);
-    assert_eq!(exit, 0, "{printed}");
+    for forced in [
+        r#"delete("pod/db-0", grace: "0s")"#,
+        r#"kubectl("-n default delete po/db-0 --grace-period 0 --force")"#,
+        r#"request("DELETE", "/api/v1/namespaces/default/pods/db-0?gracePeriodSeconds=0")"#,
+        r#"request("DELETE", "/api/v1/namespaces/default/pods", body: "{\"gracePeriodSeconds\": 0}")"#,
+    ] {
+        let (exit, printed) = check_after("5", forced);
+        assert_eq!(exit, 0, "{forced}: {printed}");
+    }
     // Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod calls it unsafe.
-    let (exit, printed) = check_after("0", r#"delete("pod/db-0")"#);
-    assert!(exit == 1 && printed.contains("pod/db-0: Running @n1, @n2"), "{printed}");
+    for graceful in [
+        r#"delete("pod/db-0")"#,
+        r#"request("DELETE", "/api/v1/namespaces/default/pods/db-0", command: "kubectl delete pod db-0 --force")"#,
+    ] {
+        let (exit, printed) = check_after("0", graceful);
+        assert!(
+            exit == 1 && printed.contains("pod/db-0: Running @n1, @n2"),
+            "{graceful}: {printed}"
+        );
+    }
 }
 
 #[test]
@@ -206,6 +221,16 @@ fn deleting_directly_from_etcd_violates_the_finalizer_guarantee() {
     let release = r##"kubectl(r#"patch configmap keep -p '{"metadata":{"finalizers":null}}'"#)"##;
     let bypass = r#"etcdctl("del /registry/configmaps/default/keep")"#;
     assert_detects("finalizers-honored", &[delete, release], &[delete, bypass], "configmap/keep");
+
+    let release =
+        r##"kubectl(r#"-n default patch cm/keep -p '{"metadata":{"finalizers":null}}'"#)"##;
+    let edit = r##"kubectl(r#"patch configmap keep -p '{"data":{"a":"b"}}'"#)"##;
+    assert_detects(
+        "finalizers-honored",
+        &[delete, release],
+        &[delete, edit, bypass],
+        "configmap/keep",
+    );
 }
 
 #[test]

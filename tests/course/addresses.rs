@@ -48,7 +48,8 @@ fn results_of_run(set: &str, arguments: &str) -> [&'static str; 2] {
         .into_iter()
         .find_map(|(other, word)| (other == status).then_some(word));
     let mut answers = run.seen().expect("an observed run").answers.from(0);
-    let (_, answer) = answers.find(|(line, _)| line.contains(" nc ")).expect(arguments);
+    let (_, answer) =
+        answers.find(|(command, _)| command.to_string().contains(" nc ")).expect(arguments);
     let nc = match answer {
         Ok(text) | Err(text) if text.contains("not simulated") => "outside",
         Ok(_) => "served",

@@ -137,7 +137,7 @@ fn overlapping_steps_with_the_same_line_keep_their_own_answers() {
     let session = RestSession::new(&EMPTY.replace("steps: []", &steps));
 
     let commands = session.timeline.run().seen().unwrap().command_runs();
-    let execs = commands.iter().filter(|command| command.line.contains("exec"));
+    let execs = commands.iter().filter(|run| run.command.sent.contains("exec"));
     let successes: Vec<bool> = execs.map(|command| command.answer.unwrap().1.is_ok()).collect();
     assert_eq!(successes, [true, false]);
 }

@@ -11,6 +11,7 @@
 //! | `client_connections` | client connections |
 //! | `in_flight_requests` | in-flight requests, queues, notes for observers |
 //! | `request_handler` `reads` `prepare_writes` `write_txn_result` | request handling |
+//! | `overridden_safeguards` | reports of forced deletions and removed finalizers |
 //! | `auth/` | authentication and authorization |
 //! | `flow_control` | API Priority and Fairness |
 //! | `awaiting_authorization_webhook` `admission_webhook_calls` | requests that wait for an authorization or admission webhook |
@@ -54,6 +55,7 @@ mod flag_types;
 mod flow_control;
 mod in_flight_requests;
 mod load_balancer;
+mod overridden_safeguards;
 mod pod_spec_interning;
 mod prepare_writes;
 mod reads;

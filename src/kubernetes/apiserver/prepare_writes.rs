@@ -11,6 +11,7 @@ use super::actor::{ADDITION_UID, ApiServer, UID};
 use super::admission::{AdmissionStop, Attributes, Operation, PluginTrace};
 use super::auth::authorize::AuthzContext;
 use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestStage, RequestState};
+use super::overridden_safeguards::report_overrides;
 use super::registry::{self, RegistryEnv, WriteOutcome};
 use super::request_handler::RequestPoll;
 use super::storage::etcd_client::EtcdRequester;
@@ -376,6 +377,7 @@ impl ApiServer {
                 (Some(object.clone()), object)
             }
         };
+        report_overrides(cx, call, current, object.as_ref());
         let is_described = self.describes_calls && cx.tells_details();
         let change = current.zip(object.as_ref()).filter(|_| is_described);
         call.change = change.map(|(old, new)| Arc::new((old.clone(), new.clone())));

@@ -26,6 +26,7 @@ use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::metrics_server_messages::MetricsIn;
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::pod_api_calls::COREDNS_USER;
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::scheduler_messages::SchedulerIn;
 use crate::wire::{Cx, Msg, Note};
 
@@ -108,7 +109,8 @@ impl Cluster {
             // A live session can still send kubectl commands.
             (Msg::Kubectl(KubectlIn::Do(command)), _) => {
                 let outcome = Some(Err("there is no Kubernetes here yet".into()));
-                cx.note(|| Note::Kubectl { command: command.to_string().into(), outcome });
+                let command = RecordedCommand::of_step(&command).into();
+                cx.note(|| Note::Kubectl { command, outcome });
             }
             (msg, role) => unreachable!("{role:?} was sent {} without Kubernetes", msg.label()),
         }

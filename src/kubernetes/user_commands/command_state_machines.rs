@@ -1,5 +1,7 @@
 //! The state machine of each kubectl command: its first request, and the step after each response.
 
+use std::sync::Arc;
+
 use prova_apimachinery::kubectl_rules::Rejection;
 
 use crate::api::command_failure::{ErrorDetail, FailureCause};
@@ -9,6 +11,7 @@ use crate::wire::api::{
     ApiCall, ApiOk, DeleteOptions, ListWatchScope, ObjectPart, Patch, Status, StatusReason,
 };
 use crate::wire::kubectl_messages::KubectlCommand;
+use crate::wire::recorded_command::RecordedCommand;
 
 use super::apply::ApplyCommand;
 use super::drain::DrainCommand;
@@ -75,8 +78,7 @@ impl From<Status> for CommandError {
 
 #[derive(Clone, Debug)]
 pub(super) struct CommandStateMachine {
-    /// The command line.
-    pub(super) text: Str,
+    pub(super) recorded: Arc<RecordedCommand>,
     /// The event that started the command.
     pub(super) start: EventId,
     /// Whether the command is meant to change an object.
@@ -114,7 +116,7 @@ enum CommandStage {
 impl CommandStateMachine {
     pub(super) fn begin(
         command: KubectlCommand,
-        text: Str,
+        recorded: Arc<RecordedCommand>,
         start: EventId,
         is_admin: bool,
     ) -> (CommandStateMachine, CommandAction) {
@@ -127,7 +129,7 @@ impl CommandStateMachine {
         let (stage, next) = CommandStage::begin(command, is_admin);
         (
             CommandStateMachine {
-                text,
+                recorded,
                 start,
                 should_write,
                 is_writing: false,

@@ -24,6 +24,7 @@ use crate::wire::etcd::{
 };
 use crate::wire::etcdctl_commands::{self, EtcdctlRequest, LAST_LEASE};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::step_reports::{CommandEnding, StepReport};
 use crate::wire::{Cx, Note};
 
@@ -62,7 +63,7 @@ pub(super) struct EtcdctlCommandRunner {
 /// A command that consists of a single request.
 #[derive(Clone, Debug)]
 struct PendingCommand {
-    text: Str,
+    recorded: Arc<RecordedCommand>,
     /// The event that started the command.
     start: EventId,
     request: EtcdRequest,
@@ -76,8 +77,8 @@ struct PendingCommand {
 
 impl EtcdctlCommandRunner {
     pub(super) fn begin(&mut self, cx: &mut Cx<'_>, id: u64, command: KubectlCommand) {
-        let text: Str = command.to_string().into();
-        record_command_output(cx, &text, None);
+        let recorded = Arc::new(RecordedCommand::of_step(&command));
+        record_command_output(cx, &recorded, None);
         self.log.push((id, EtcdctlOutput::Started.into()));
         let (endpoints, mut request) = if let KubectlCommand::Etcdctl { to, request, .. } = command
         {
@@ -88,21 +89,21 @@ impl EtcdctlCommandRunner {
             return;
         };
         if endpoints.is_empty()
-            && let Err(error) = text.parse::<etcdctl_commands::EtcdctlCommandLine>()
+            && let Err(error) = recorded.sent.parse::<etcdctl_commands::EtcdctlCommandLine>()
         {
             return record_command_output(
                 cx,
-                &text,
+                &recorded,
                 Some(Err(arcstr::format!("Error: {}", error))),
             );
         }
         if self.resolve_lease_ids(&mut request).is_none() {
             let error =
                 "Error: bad lease ID arg (no such lease was granted yet), expecting ID in Hex";
-            return record_command_output(cx, &text, Some(Err(error.into())));
+            return record_command_output(cx, &recorded, Some(Err(error.into())));
         }
         let slots = endpoints.iter().map(|(slot, _)| *slot).collect();
-        if let Some(running) = text.strip_suffix(" --for=0s") {
+        if let Some(running) = recorded.sent.strip_suffix(" --for=0s") {
             self.interrupt(cx, running);
         }
         match request {
@@ -112,7 +113,7 @@ impl EtcdctlCommandRunner {
                     cx,
                     id,
                     PendingCommand {
-                        text,
+                        recorded,
                         start: cx.event(),
                         request,
                         endpoints,
@@ -123,15 +124,16 @@ impl EtcdctlCommandRunner {
                 );
             }
             EtcdctlRequest::Watch(watch, duration) => {
-                self.watches.start_watch(cx, id, text, slots, watch, duration);
+                self.watches.start_watch(cx, id, recorded, slots, watch, duration);
             }
             EtcdctlRequest::KeepAlive(lease, duration) => {
-                let mut running = LeaseKeepAliveCommand::new(cx, id, text, slots, lease, duration);
+                let mut running =
+                    LeaseKeepAliveCommand::new(cx, id, recorded, slots, lease, duration);
                 running.on_timer(cx, &mut self.log);
                 self.keep_alives.insert(id, running);
             }
             EtcdctlRequest::CompactAll => {
-                record_command_output(cx, &text, Some(Err("Error: $rev is not set".into())));
+                record_command_output(cx, &recorded, Some(Err("Error: $rev is not set".into())));
             }
         }
     }
@@ -139,7 +141,7 @@ impl EtcdctlCommandRunner {
     /// Ends the newest `watch` or `lease keep-alive` with this command line, as Ctrl-C does.
     fn interrupt(&mut self, cx: &mut Cx<'_>, text: &str) {
         self.watches.interrupt(cx, text);
-        let newest = self.keep_alives.iter().rfind(|(_, running)| running.text == text);
+        let newest = self.keep_alives.iter().rfind(|(_, running)| running.recorded.sent == text);
         if let Some((&id, _)) = newest {
             self.keep_alives.remove(&id);
         }
@@ -277,7 +279,7 @@ impl EtcdctlCommandRunner {
     ) {
         if let Some(command) = self.waiting.remove(&id) {
             self.log.push((id, EtcdctlOutput::Exited(outcome.clone(), response).into()));
-            record_command_output(cx, &command.text, Some(outcome));
+            record_command_output(cx, &command.recorded, Some(outcome));
         }
     }
 
@@ -329,6 +331,10 @@ fn send_etcd_request(cx: &mut Cx<'_>, to: Slot, id: u64, request: EtcdRequest) {
 }
 
 /// Records the start of a command, or its output.
-fn record_command_output(cx: &mut Cx<'_>, command: &Str, outcome: Option<Result<Str, Str>>) {
+fn record_command_output(
+    cx: &mut Cx<'_>,
+    command: &Arc<RecordedCommand>,
+    outcome: Option<Result<Str, Str>>,
+) {
     cx.note(|| Note::Kubectl { command: command.clone(), outcome });
 }

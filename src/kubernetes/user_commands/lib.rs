@@ -38,6 +38,7 @@ use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};
 use crate::wire::etcd::EtcdReply;
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::step_reports::{CommandEnding, StepReport};
 use crate::wire::{Cx, Note};
 
@@ -174,30 +175,29 @@ impl UserCommands {
             self.client.sign_as(arcstr::format!("{groups}/CN={user}"), login.cloned());
         }
         self.last_id += 1;
-        let text = self.command_line(&command);
-        cx.note(|| Note::Kubectl { command: text.clone(), outcome: None });
+        let recorded = Arc::new(self.describe(&command));
+        cx.note(|| Note::Kubectl { command: recorded.clone(), outcome: None });
         if let KubectlCommand::Flood(flood) = command {
-            return self.start_flood(cx, flood, text);
+            return self.start_flood(cx, flood, recorded);
         }
         let is_admin = self.client.user() == ADMIN && self.client.login().is_none();
-        let (job, next) = CommandStateMachine::begin(command, text, cx.event(), is_admin);
+        let (job, next) = CommandStateMachine::begin(command, recorded, cx.event(), is_admin);
         self.jobs.insert(self.last_id, job);
         self.advance_job(cx, self.last_id, next);
     }
 
-    /// The command line, with `--as` when impersonating.
-    fn command_line(&self, command: &KubectlCommand) -> Str {
+    /// Describes a command. Its line has `--as` when impersonating.
+    fn describe(&self, command: &KubectlCommand) -> RecordedCommand {
         let acts_as = self.client.login().and_then(|login| login.acts_as.as_ref());
         let is_config =
             matches!(command, KubectlCommand::UseContext { .. } | KubectlCommand::SignIn { .. });
-        match acts_as.filter(|_| !is_config) {
-            Some(acts_as) => {
-                let line = command.to_string();
-                let (line, note) = line.split_at(line.find("  #").unwrap_or(line.len()));
-                arcstr::format!("{line}{acts_as}{note}")
-            }
-            None => command.to_string().into(),
+        let mut recorded = RecordedCommand::of_step(command);
+        if let Some(acts_as) = acts_as.filter(|_| !is_config) {
+            let line = &recorded.sent;
+            let (line, note) = line.split_at(line.find("  #").unwrap_or(line.len()));
+            recorded.sent = arcstr::format!("{line}{acts_as}{note}");
         }
+        recorded
     }
 
     fn send_delayed_call(&mut self, cx: &mut Cx<'_>, job: u64) {
@@ -269,7 +269,7 @@ impl UserCommands {
         }
 
         let outcome = Some(outcome.map_err(|error| error.message));
-        cx.note(|| Note::Kubectl { command: job.text, outcome });
+        cx.note(|| Note::Kubectl { command: job.recorded, outcome });
     }
 }
 

@@ -2,10 +2,12 @@
 //!
 //! The client ignores errors, so it also repeats rejected requests.
 
-use crate::api::Str;
+use std::sync::Arc;
+
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, ListWatchScope};
 use crate::wire::kubectl_messages::ListFlood;
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::{Cx, Note};
 
 use super::UserCommands;
@@ -13,16 +15,21 @@ use super::UserCommands;
 #[derive(Clone, Debug)]
 pub(super) struct RunningFlood {
     flood: ListFlood,
-    text: Str,
+    recorded: Arc<RecordedCommand>,
     ends_at: SimTime,
     /// The number of list requests in flight.
     in_flight: u32,
 }
 
 impl UserCommands {
-    pub(super) fn start_flood(&mut self, cx: &mut Cx<'_>, flood: ListFlood, text: Str) {
+    pub(super) fn start_flood(
+        &mut self,
+        cx: &mut Cx<'_>,
+        flood: ListFlood,
+        recorded: Arc<RecordedCommand>,
+    ) {
         let (id, in_flight, ends_at) = (self.last_id, flood.at_once, cx.now() + flood.lasting);
-        self.floods.insert(id, RunningFlood { flood, text, ends_at, in_flight });
+        self.floods.insert(id, RunningFlood { flood, recorded, ends_at, in_flight });
         (0..in_flight).for_each(|_| self.send_flood_list_request(cx, id));
     }
 
@@ -34,9 +41,9 @@ impl UserCommands {
         }
         running.in_flight -= 1;
         if running.in_flight == 0
-            && let Some(RunningFlood { text, .. }) = self.floods.remove(&id)
+            && let Some(RunningFlood { recorded, .. }) = self.floods.remove(&id)
         {
-            cx.note(|| Note::Kubectl { command: text, outcome: Some(Ok("ok".into())) });
+            cx.note(|| Note::Kubectl { command: recorded, outcome: Some(Ok("ok".into())) });
         }
     }
 

@@ -23,6 +23,7 @@
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` `decision_reasons` | facts for the observers; why a component decided as it did |
 //! | `hpa_report` | the calculation of a HorizontalPodAutoscaler's sync |
+//! | `recorded_command` | a user's command as a value |
 //! | `step_reports` | whether a fault struck, and what a command did |
 //! | `request_failure` | why a pod refused a connection or answered with an error |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
@@ -56,6 +57,7 @@ pub mod hpa_report;
 pub mod observer_notes;
 pub mod pod_api_calls;
 pub mod process_messages;
+pub mod recorded_command;
 pub mod request_failure;
 pub mod setting_definition;
 pub mod setting_values;

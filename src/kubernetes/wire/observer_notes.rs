@@ -15,6 +15,7 @@ use super::etcd_restore_losses::EtcdRestoreReport;
 use super::ingress_routing_table::MatchedRoute;
 use super::manual_deployment_messages::ManualActionNote;
 use super::network_policy_table::PolicyDenial;
+use super::recorded_command::RecordedCommand;
 use super::request_failure::RequestFailure;
 use super::request_hop::ConnectionHop;
 
@@ -78,10 +79,9 @@ pub enum Note {
     Hop(Arc<ConnectionHop>),
     /// A client's request to a Service ended.
     Request(Box<RequestNote>),
-    /// A kubectl command started or finished.
+    /// A user's command or request started or finished.
     Kubectl {
-        /// The command line.
-        command: Str,
+        command: Arc<RecordedCommand>,
         /// `None` until the command finishes.
         outcome: Option<Result<Str, Str>>,
     },

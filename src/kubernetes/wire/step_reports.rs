@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use prova_api::command_failure::{ErrorDetail, FailureCause};
+use prova_api::{Str, Uid};
 
 use super::api::CallId;
 use super::{Cx, Note};
@@ -33,6 +34,18 @@ pub enum StepReport {
     StoredWrite {
         command: EventId,
     },
+    /// An API server is about to store a write that overrides a safeguard of the object `uid`.
+    Override {
+        /// `None` for a client outside the simulation.
+        client: Option<Slot>,
+        uid: Uid,
+        what: SafeguardOverride,
+    },
+    /// A drain, which can have several nodes, has finished with this one.
+    NodeDrained {
+        command: EventId,
+        node: Str,
+    },
     CommandEnd {
         command: EventId,
         ending: CommandEnding,
@@ -42,6 +55,13 @@ pub enum StepReport {
         command: EventId,
         details: Arc<[ErrorDetail]>,
     },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SafeguardOverride {
+    /// The request deletes or evicts a pod with a grace period of 0.
+    ForcedDeletion,
+    FinalizerRemoval(Str),
 }
 
 /// Of several outcomes of one fault, such as one for each pod, the one that is listed first counts.

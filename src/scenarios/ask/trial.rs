@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::api::Str;
+use crate::api::{Kind, Str};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{CommittedState, Observation};
 use crate::runner::{Run, UserAction, Variation};
 use crate::ui_texts::escaping::quote_ron_string;
+use crate::wire::recorded_command::CommandVerb;
 
 use super::script::{ScenarioScript, ScriptAction, ScriptStep, time_literal};
 use super::study::{AskError, ClusterDumpStudy};
@@ -260,13 +261,22 @@ impl AskTrial {
         self.observation().answers.len()
     }
 
-    /// The results of the commands that start with `command`, ignoring the first `skip` results.
-    pub(super) fn command_results<'t>(
-        &'t self,
+    /// The result of the drain of `node`, ignoring the first `skip` results.
+    pub(super) fn drain_result(&self, skip: usize, node: &str) -> Option<&Result<Str, Str>> {
+        let mut results = self.observation().answers.from(skip);
+        let (_, result) = results.find(|(command, _)| {
+            command.verb == CommandVerb::Drain && command.names(Kind::Node, node)
+        })?;
+        Some(result)
+    }
+
+    /// The results of the commands with this verb, ignoring the first `skip` results.
+    pub(super) fn command_results(
+        &self,
         skip: usize,
-        command: &'t str,
-    ) -> impl Iterator<Item = &'t Result<Str, Str>> {
+        verb: CommandVerb,
+    ) -> impl Iterator<Item = &Result<Str, Str>> {
         let results = self.observation().answers.from(skip);
-        results.filter(move |(line, _)| line.starts_with(command)).map(|(_, result)| result)
+        results.filter(move |(command, _)| command.verb == verb).map(|(_, result)| result)
     }
 }

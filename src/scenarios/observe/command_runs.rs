@@ -3,6 +3,7 @@
 use crate::api::Str;
 use crate::kernel::{EventId, OrderedMap};
 use crate::wire::Note;
+use crate::wire::recorded_command::RecordedCommand;
 
 use super::{FactId, FactKind, Observation};
 
@@ -11,8 +12,8 @@ use super::{FactId, FactKind, Observation};
 pub struct CommandRun<'o> {
     /// The event that started the command, or [`EventId::NONE`] if it was refused as it arrived.
     pub start: EventId,
-    /// The command line.
-    pub line: &'o Str,
+    /// What was run.
+    pub command: &'o RecordedCommand,
     /// The fact that ended the command, and its output or error. `None` while it runs.
     pub answer: Option<(FactId, &'o Result<Str, Str>)>,
 }
@@ -22,13 +23,13 @@ impl Observation {
     #[doc(hidden)]
     pub fn command_runs(&self) -> Vec<CommandRun<'_>> {
         let mut runs: Vec<CommandRun<'_>> = Vec::new();
-        let mut running: OrderedMap<&str, Vec<usize>> = OrderedMap::new();
+        let mut running: OrderedMap<(&Str, &Option<Str>), Vec<usize>> = OrderedMap::new();
         for (id, fact) in self.facts.iter() {
             let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what else { continue };
-            let same_line = running.entry(command).or_default();
+            let same_line = running.entry((&command.sent, &command.typed)).or_default();
             let Some(outcome) = outcome else {
                 same_line.push(runs.len());
-                runs.push(CommandRun { start: fact.event, line: command, answer: None });
+                runs.push(CommandRun { start: fact.event, command, answer: None });
                 continue;
             };
 
@@ -42,7 +43,7 @@ impl Observation {
             match (0..same_line.len()).min_by_key(end_order) {
                 Some(position) => runs[same_line.remove(position)].answer = answer,
                 // Without Kubernetes, a command is refused as it arrives.
-                None => runs.push(CommandRun { start: EventId::NONE, line: command, answer }),
+                None => runs.push(CommandRun { start: EventId::NONE, command, answer }),
             }
         }
         runs

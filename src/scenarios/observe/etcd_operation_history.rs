@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::wire::Note;
 use crate::wire::etcd::EtcdRequest;
-use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
+use crate::wire::recorded_command::CommandTool;
 
 /// One `etcdctl` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,11 +45,12 @@ impl EtcdctlHistory {
     /// start, which can only make the check more lenient.
     pub(super) fn record_note(&mut self, note: &Note) {
         let Note::Kubectl { command, outcome } = note else { return };
-        if !command.starts_with("etcdctl ") {
+        if command.tool != CommandTool::Etcdctl {
             return;
         }
         self.sequence += 1;
-        let is_pending = |op: &&mut EtcdctlOperation| op.ended.is_none() && op.command == *command;
+        let is_pending =
+            |op: &&mut EtcdctlOperation| op.ended.is_none() && op.command == command.sent;
         let pending = self.operations.iter_mut().find(is_pending);
         match (outcome, pending) {
             (Some(outcome), Some(pending)) => {
@@ -59,20 +60,12 @@ impl EtcdctlHistory {
             (None, pending) => {
                 let began = pending.map_or(self.sequence, |earlier| earlier.began);
                 self.operations.push(EtcdctlOperation {
-                    command: command.clone(),
+                    command: command.sent.clone(),
                     began,
                     ended: None,
                 });
-                self.requests.push(parse_request(command).map(Arc::new));
+                self.requests.push(command.etcd_request().cloned().map(Arc::new));
             }
         }
     }
-}
-
-/// Parses a command line that maps to exactly one request.
-fn parse_request(command: &str) -> Option<EtcdRequest> {
-    let EtcdctlRequest::Plain(request) = command.parse::<EtcdctlCommandLine>().ok()?.request else {
-        return None;
-    };
-    Some(request)
 }

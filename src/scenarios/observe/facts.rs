@@ -7,7 +7,6 @@
 mod cause_inference;
 mod forgetting;
 mod indexes;
-mod recorded_command;
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
@@ -29,7 +28,6 @@ use super::notable_changes::{
 use cause_inference::CauseSource;
 use forgetting::PrunedFacts;
 use indexes::FactIndexes;
-pub use recorded_command::RecordedCommand;
 
 /// The sequence number of a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -88,7 +86,7 @@ pub struct FactStore {
     decisions: SharedMap<ObjectKey, FactId>,
     /// The cause of each in-flight call, by caller and call ID.
     call_causes: SharedMap<(Slot, CallId), FactId>,
-    /// The commands, indexed by time and by each word of the command line.
+    /// The commands, indexed by time and by the name of each target.
     commands: SharedMap<(SimTime, Str), Vec<FactId>>,
     /// The facts about cloud machines.
     machines: Vec<FactId>,
@@ -282,7 +280,7 @@ impl FactStore {
         }
         self.link_election_cause(id, record);
         if let Note::Kubectl { command, outcome: None } = &record.note {
-            self.index_command(id, record.at, RecordedCommand::parse(command).sent);
+            self.index_command(id, record.at, command);
         }
         if let Note::Decision(decision) = &record.note {
             self.decisions.insert(decision.pod.clone(), id);

@@ -107,7 +107,7 @@ pub use etcd_prefix_counts::{PrefixCounts, PrefixStats};
 pub use fact_fields::{
     FactFields, describe_fact, format_quota_usage, loss_reason_name, role_name, status_columns,
 };
-pub use facts::{Fact, FactId, FactKind, FactStore, RecordedCommand};
+pub use facts::{Fact, FactId, FactKind, FactStore};
 pub use invariants::{InvariantViolation, Invariants};
 pub use json_trace::{TRACE_SCHEMA, format_trace_lines};
 pub use latency_histogram::LatencyHistogram;
@@ -129,6 +129,7 @@ use crate::kernel::{
 };
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::{Msg, Note};
 use election_log::ElectionLog;
 use invalidation_journal::{InvalidationJournal, JournalEntry};
@@ -182,7 +183,7 @@ pub struct Observation {
     pub disks: WrittenFileStore,
     /// The finished commands and their results.
     #[doc(hidden)]
-    pub answers: ChunkedList<(Str, Result<Str, Str>)>,
+    pub answers: ChunkedList<(Arc<RecordedCommand>, Result<Str, Str>)>,
     /// The `etcdctl` operations and their results.
     #[doc(hidden)]
     pub history: EtcdctlHistory,
@@ -196,7 +197,7 @@ pub struct Observation {
     last_heartbeats: SharedMap<(Str, SimTime), SimTime>,
     journal: InvalidationJournal,
     cpu_waits: request_cpu_waits::RequestCpuWaits,
-    pending_commands: Vec<(SimTime, Str)>,
+    pending_commands: Vec<(SimTime, Arc<RecordedCommand>)>,
     /// The time of each entry of `answers`.
     answer_times: ChunkedList<SimTime>,
     pauses: stopped_leaders::PausedCandidates,
@@ -284,7 +285,7 @@ impl Observation {
 
     /// The commands that have not finished yet, each with its start time.
     #[doc(hidden)]
-    pub fn pending_commands(&self) -> &[(SimTime, Str)] {
+    pub fn pending_commands(&self) -> &[(SimTime, Arc<RecordedCommand>)] {
         &self.pending_commands
     }
 
@@ -337,7 +338,12 @@ impl Observation {
         moved
     }
 
-    fn record_command(&mut self, at: SimTime, command: &Str, outcome: Option<&Result<Str, Str>>) {
+    fn record_command(
+        &mut self,
+        at: SimTime,
+        command: &Arc<RecordedCommand>,
+        outcome: Option<&Result<Str, Str>>,
+    ) {
         self.journal.push(JournalEntry::Command);
         let Some(outcome) = outcome else {
             return self.pending_commands.push((at, command.clone()));

@@ -8,10 +8,11 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::api::command_failure::ErrorDetail;
+use crate::api::{Str, Uid};
 use crate::cluster::{ActorRole, Directory};
 use crate::kernel::{EventId, OrderedMap, OrderedSet, Shared, SimTime};
 use crate::wire::api::CallId;
-use crate::wire::step_reports::{CommandEnding, FaultOutcome, StepReport};
+use crate::wire::step_reports::{CommandEnding, FaultOutcome, SafeguardOverride, StepReport};
 
 #[derive(Clone, Debug, Default)]
 pub struct StepLog {
@@ -20,6 +21,9 @@ pub struct StepLog {
     commands: Shared<OrderedMap<EventId, CommandRecord>>,
     errors: Shared<OrderedMap<EventId, Arc<[ErrorDetail]>>>,
     ended_count: u64,
+    /// The safeguards that users have overridden. Components, such as the kubelet, also delete pods by force.
+    overrides: Shared<OrderedSet<(Uid, SafeguardOverride)>>,
+    drained_nodes: Shared<OrderedSet<(EventId, Str)>>,
     /// The writes of steps that changed nothing, and whose response has not arrived yet.
     no_op_writes: OrderedSet<CallId>,
     /// The first event and the number of each executed step of the plan, by its last event.
@@ -57,6 +61,14 @@ impl StepLog {
             }
             StepReport::StoredWrite { command } => {
                 self.commands.entry(command).or_default().has_changed_object = true;
+            }
+            StepReport::Override { client, uid, ref what } => {
+                if client.is_none_or(|client| client == directory.slot(ActorRole::Kubectl)) {
+                    self.overrides.insert((uid, what.clone()));
+                }
+            }
+            StepReport::NodeDrained { command, ref node } => {
+                self.drained_nodes.insert((command, node.clone()));
             }
             StepReport::CommandEnd { command, ending } => {
                 let record = self.commands.entry(command).or_default();
@@ -98,6 +110,16 @@ impl StepLog {
         // `range` panics if the start lies after the end.
         !events.is_empty()
             && self.commands.range(events).any(|(_, record)| record.has_changed_object)
+    }
+
+    /// Whether a user's API request has overridden this safeguard of the object.
+    pub fn has_user_overridden(&self, uid: Uid, what: SafeguardOverride) -> bool {
+        self.overrides.contains(&(uid, what))
+    }
+
+    /// Whether the drain that this event started has finished with one of its nodes.
+    pub fn has_drained(&self, start: EventId, node: &Str) -> bool {
+        self.drained_nodes.contains(&(start, node.clone()))
     }
 
     /// The errors of the command that this event started. etcdctl reports none.

@@ -5,9 +5,10 @@
 
 use std::sync::Arc;
 
+use prova_apimachinery::message::Request;
+
 use crate::api::Object;
 use crate::kernel::{ChunkedList, SimTime, Span};
-use crate::observe::RecordedCommand;
 use crate::request_loops::{LOOP_WINDOW, MIN_LOOP_REQUESTS, compact_steps};
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::steps::Action;
@@ -42,10 +43,13 @@ impl<'a> CommandStarts<'a> {
     pub fn is_start(&mut self, at: SimTime, action: &'a Action) -> bool {
         let command = action.typed_command();
         let last = std::mem::replace(&mut self.last_request, command.map(|text| (at, text)));
-        !last.is_some_and(|(last_at, text)| {
-            let request = RecordedCommand { sent: &action.target_text(), typed: command };
-            Some(text) == command && last_at <= at && request.continues_after(at.since(last_at))
-        })
+        let (Some((last_at, text)), Action::Request(step)) = (last, action) else { return true };
+        if Some(text) != command || at < last_at {
+            return true;
+        }
+        // The body does not matter here, and can be large.
+        let request = Request::new(&step.method.value, step.path.value.as_str());
+        !prova_rest_api::describe_request(&request, None).continues_after(at.since(last_at))
     }
 }
 

@@ -1,10 +1,13 @@
 //! Starts a new timeline branch when the user performs an action after rewinding. A write from an API client
 //! has the same effect. Also simulates ahead to find out whether the cluster will reject the action.
 
+use std::sync::Arc;
+
 use crate::api::Str;
 use crate::cluster::Cluster;
 use crate::kernel::{Event, NoteDetailLevel, NoteRecord, Observer, Sim, Span};
 use crate::scenario::steps::Action;
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::{Msg, Note};
 
 use super::action_journal::UserAction;
@@ -15,7 +18,7 @@ use super::timeline::Timeline;
 const LOOKAHEAD: Span = Span::secs(1);
 
 /// An observer that collects the commands that finish, each with its error if it failed.
-struct EndedCommands(Vec<(Str, Option<Str>)>);
+struct EndedCommands(Vec<(Arc<RecordedCommand>, Option<Str>)>);
 
 impl Observer<Cluster> for EndedCommands {
     fn before(&mut self, _event: &Event<Msg>) {}
@@ -29,7 +32,7 @@ impl Observer<Cluster> for EndedCommands {
     }
 }
 
-fn upcoming_answers(mut sim: Sim<Cluster>) -> Vec<(Str, Option<Str>)> {
+fn upcoming_answers(mut sim: Sim<Cluster>) -> Vec<(Arc<RecordedCommand>, Option<Str>)> {
     let (end, mut ended) = (sim.now() + LOOKAHEAD, EndedCommands(Vec::new()));
     sim.observe(NoteDetailLevel::Brief);
     while sim.next_at().is_some_and(|at| at <= end) && sim.step(&mut ended) {}

@@ -8,6 +8,7 @@
 //! | `guarantees` | the checkers of Kubernetes' own guarantees |
 //! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
 //! | `missed_steps` | steps that reached no target or could have no effect |
+//! | `kubectl_description` | a kubectl command line as a value |
 //! | `unfinished_drains` | drains that have not finished |
 //! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations; the facts that the diagnosis shares with them |
 //! | `written_data` | whether the files and orders that pods wrote are still available |
@@ -54,6 +55,7 @@ mod fork;
 mod guarantees;
 mod incremental_seek;
 mod judge;
+mod kubectl_description;
 mod kubectl_session;
 mod linearizability_check;
 mod missed_steps;

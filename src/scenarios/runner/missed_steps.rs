@@ -24,8 +24,6 @@ mod retained_matches;
 mod spelling;
 mod unused_names;
 
-pub(crate) use commands::FLAGS_WITH_VALUE;
-
 use std::ops::RangeInclusive;
 
 use crate::kernel::{EventId, SimTime};

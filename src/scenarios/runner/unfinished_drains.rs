@@ -1,13 +1,15 @@
 //! Finds pending and failed drains.
+//!
+//! The prompt and real clients are recorded as API requests. Their drain is a cordoned node with a pod whose eviction
+//! a budget has refused, and still refuses.
 
-use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
+use crate::api::{Kind, Node, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::kernel::OrderedSet;
-use crate::observe::{FactKind, Observation};
+use crate::observe::{CommandRun, FactKind, Observation};
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
-
-const COMMAND_PREFIX: &str = "kubectl drain ";
+use crate::wire::recorded_command::CommandVerb;
 
 /// A drain that is pending or has failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,24 +50,31 @@ pub enum DrainStatus {
 /// Returns the pending or failed drains, considering only the latest drain of each node.
 pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
     let mut drains: Vec<UnfinishedDrain> = Vec::new();
-    let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();
+    let mut refused: OrderedSet<ObjectKey> = OrderedSet::new();
+    let mut has_drain_command = false;
     for (_, fact) in observation.facts.iter() {
-        match &fact.what {
-            FactKind::Noted(Note::EvictionRefused { pod, .. }) => {
-                refused.insert(pod);
+        let FactKind::Noted(note) = &fact.what else { continue };
+        if let Note::EvictionRefused { pod, .. } = note {
+            refused.insert(pod.clone());
+        } else if let Note::Kubectl { command, .. } = note {
+            has_drain_command |= matches!(command.verb, CommandVerb::Drain | CommandVerb::Evict);
+        }
+    }
+    if !has_drain_command {
+        return drains;
+    }
+
+    let mut refused_requests: OrderedSet<ObjectKey> = OrderedSet::new();
+    for run in observation.command_runs() {
+        if run.command.verb == CommandVerb::Drain {
+            drains.retain(|drain| !run.command.names(Kind::Node, &drain.node));
+            drains.extend(unfinished_nodes(run, observation));
+        } else if let (Some(pod), Some((_, outcome))) = (run.command.evicted_pod(), run.answer) {
+            if outcome.is_err() {
+                refused_requests.insert(pod);
+            } else {
+                refused_requests.remove(&pod);
             }
-            FactKind::Noted(Note::Kubectl { command, outcome }) => {
-                let Some(rest) = command.strip_prefix(COMMAND_PREFIX) else { continue };
-                let node = parse_node_name(rest, observation);
-                let status = match outcome {
-                    None => Some(DrainStatus::Waits),
-                    Some(Ok(_)) => None,
-                    Some(Err(error)) => Some(DrainStatus::Failed(error.clone())),
-                };
-                drains.retain(|drain| drain.node != node);
-                drains.extend(status.map(|status| UnfinishedDrain { node, why: status }));
-            }
-            FactKind::Noted(_) | FactKind::Changed(_) => {}
         }
     }
     for drain in drains.iter_mut().filter(|drain| drain.why == DrainStatus::Waits) {
@@ -73,22 +82,34 @@ pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
             drain.why = DrainStatus::Held(budget);
         }
     }
+
+    let cordoned = observation.model.of::<Node>().filter(|node| node.spec.unschedulable);
+    for node in cordoned.map(|node| &node.metadata.name) {
+        if drains.iter().all(|drain| drain.node != *node)
+            && let Some(budget) = blocking_budget(node, &refused_requests, observation)
+        {
+            drains.push(UnfinishedDrain { node: node.clone(), why: DrainStatus::Held(budget) });
+        }
+    }
     drains
 }
 
-/// Finds the node name in a drain's arguments, skipping flags.
-fn parse_node_name(arguments: &str, observation: &Observation) -> Str {
-    let words = arguments.split(' ').filter(|word| !word.starts_with('-'));
-    let mut names = words.map(|word| word.rsplit('/').next().unwrap_or(word));
-    let is_node =
-        |name: &&str| observation.model.get(Kind::Node, &ObjectKey::new("", *name)).is_some();
-    names.clone().find(is_node).or_else(|| names.next()).unwrap_or_default().into()
+/// The nodes that one `kubectl drain` has not finished with.
+fn unfinished_nodes(run: CommandRun<'_>, observation: &Observation) -> Vec<UnfinishedDrain> {
+    let why = match run.answer {
+        None => DrainStatus::Waits,
+        Some((_, Ok(_))) => return Vec::new(),
+        Some((_, Err(error))) => DrainStatus::Failed(error.clone()),
+    };
+    let names = run.command.target_names();
+    let nodes = names.filter(|node| !observation.steps.has_drained(run.start, node));
+    nodes.map(|node| UnfinishedDrain { node: node.clone(), why: why.clone() }).collect()
 }
 
 /// The budget that currently blocks the eviction of a pod on `node`.
 fn blocking_budget(
     node: &Str,
-    refused: &OrderedSet<&ObjectKey>,
+    refused: &OrderedSet<ObjectKey>,
     observation: &Observation,
 ) -> Option<Str> {
     let is_blocked =

@@ -33,6 +33,8 @@ pub(crate) struct ReplayState {
     pub(crate) users: Vec<String>,
     /// The errors that the command has turned into text or into an exit code, and that count if it fails.
     pub(crate) error_details: Vec<ErrorDetail>,
+    /// The nodes that `drain` has finished with.
+    pub(crate) drained_nodes: Vec<String>,
     warnings: BTreeSet<String>,
 }
 
@@ -119,6 +121,12 @@ impl<'a> Context<'a> {
     pub(crate) fn add_error_detail(&mut self, detail: ErrorDetail) {
         if !self.replay.error_details.contains(&detail) {
             self.replay.error_details.push(detail);
+        }
+    }
+
+    pub(crate) fn add_drained_node(&mut self, node: &String) {
+        if !self.replay.drained_nodes.contains(node) {
+            self.replay.drained_nodes.push(node.clone());
         }
     }
 

@@ -195,7 +195,9 @@ impl Invocation {
         };
         if let IoRequest::Exit(code) = need {
             self.exit_code = Some(code);
+            let drained_nodes = std::mem::take(&mut self.replay.drained_nodes);
             self.replay = ReplayState::default();
+            self.replay.drained_nodes = drained_nodes;
         }
         InvocationStep { stdout, stderr, need }
     }
@@ -208,6 +210,35 @@ impl Invocation {
     /// What each error of the command is about, once it has failed.
     pub fn error_details(&self) -> &[ErrorDetail] {
         &self.error_details
+    }
+
+    /// The nodes that a drain has finished with, in order.
+    pub fn drained_nodes(&self) -> &[String] {
+        &self.replay.drained_nodes
+    }
+
+    /// The full name of the subcommand, such as `rollout status`.
+    pub fn subcommand(&self) -> &str {
+        &self.arguments.path
+    }
+
+    /// The positional arguments before `--`.
+    pub fn operands(&self) -> &[String] {
+        self.arguments.split_at_dash().0
+    }
+
+    /// The last value of the flag with this long name.
+    pub fn flag(&self, name: &str) -> Option<&str> {
+        self.arguments.get(name)
+    }
+
+    pub fn is_flag_enabled(&self, name: &str) -> bool {
+        self.arguments.is_flag_enabled(name)
+    }
+
+    /// The namespace of the command, or `None` with `--all-namespaces`.
+    pub fn namespace(&self) -> Option<&str> {
+        Some(self.arguments.list_namespace()).filter(|name| !name.is_empty())
     }
 
     /// Whether the command is meant to change an API object.

@@ -28,6 +28,7 @@
 //! | `network` | requests from outside to servers in pods: `proxy`, `portforward`, the workstation |
 //! | `pods` | the subresources `log`, `exec` and `attach` |
 //! | `journaled_requests` | sending a journaled request into the simulation |
+//! | `request_description` | a request as a value for the observers |
 
 mod aggregated_roles;
 mod api_server_reachability;
@@ -45,6 +46,7 @@ pub mod network;
 mod pods;
 mod read;
 mod render_response;
+mod request_description;
 mod request_info;
 mod request_pipeline;
 mod resource_metrics;
@@ -69,6 +71,7 @@ pub use auth::kubeconfig_users;
 pub use derived::derive_endpoints;
 pub use journaled_requests::{InFlight, PreparedWrite, prepare};
 pub use read::selects;
+pub use request_description::describe_request;
 pub use request_pipeline::handle;
 pub use write::{CompletedWrite, parse_documents};
 

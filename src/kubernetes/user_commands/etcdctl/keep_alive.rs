@@ -2,6 +2,8 @@
 //!
 //! Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`, `sendKeepAliveLoop`, `deadlineLoop`.
 
+use std::sync::Arc;
+
 use super::{
     COMMAND_TIMEOUT, EtcdctlLog, EtcdctlOutput, output, record_command_output, send_etcd_request,
 };
@@ -10,6 +12,7 @@ use crate::kernel::{SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, LeaseId};
 use crate::wire::kubectl_messages::KubectlIn;
+use crate::wire::recorded_command::RecordedCommand;
 
 /// How often to check whether a renewal is due.
 const INTERVAL: Span = Span::millis(500);
@@ -17,7 +20,7 @@ const INTERVAL: Span = Span::millis(500);
 #[derive(Clone, Debug)]
 pub(super) struct LeaseKeepAliveCommand {
     id: u64,
-    pub(super) text: Str,
+    pub(super) recorded: Arc<RecordedCommand>,
     /// The etcd members to connect to, starting with the one in use.
     endpoints: Vec<Slot>,
     lease: LeaseId,
@@ -32,7 +35,7 @@ impl LeaseKeepAliveCommand {
     pub(super) fn new(
         cx: &Cx<'_>,
         id: u64,
-        text: Str,
+        recorded: Arc<RecordedCommand>,
         endpoints: Vec<Slot>,
         lease: LeaseId,
         duration: Option<Span>,
@@ -40,7 +43,7 @@ impl LeaseKeepAliveCommand {
         let now = cx.now();
         LeaseKeepAliveCommand {
             id,
-            text,
+            recorded,
             endpoints,
             lease,
             next_renewal: now,
@@ -89,14 +92,14 @@ impl LeaseKeepAliveCommand {
         self.is_unanswered = false;
         let line: Str = output::format_keep_alive(renewed).into();
         log.push((self.id, EtcdctlOutput::Line(line.clone()).into()));
-        record_command_output(cx, &self.text, Some(Ok(line)));
+        record_command_output(cx, &self.recorded, Some(Ok(line)));
         true
     }
 
     fn report_expired(&self, cx: &mut Cx<'_>, log: &mut EtcdctlLog) -> bool {
         let text = arcstr::format!("lease {:016x} expired or revoked.", self.lease);
         log.push((self.id, EtcdctlOutput::Exited(Ok(text.clone()), None).into()));
-        record_command_output(cx, &self.text, Some(Ok(text)));
+        record_command_output(cx, &self.recorded, Some(Ok(text)));
         false
     }
 }

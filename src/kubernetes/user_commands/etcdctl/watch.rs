@@ -2,14 +2,16 @@
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go; client/v3/watch.go.
 
+use std::sync::Arc;
+
 use super::{EtcdctlLog, EtcdctlOutput, output, record_command_output};
-use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::etcd::{
     EtcdError, EtcdIn, PROGRESS_WATCH_ID, WatchCreateRequest, WatchId, WatchRequest, WatchResponse,
 };
 use crate::wire::kubectl_messages::KubectlIn;
+use crate::wire::recorded_command::RecordedCommand;
 
 /// The ping interval and timeout.
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultKeepAliveTime`, `defaultKeepAliveTimeOut`.
@@ -27,7 +29,7 @@ pub(super) struct WatchCommands {
 
 #[derive(Clone, Debug)]
 struct WatchCommand {
-    text: Str,
+    recorded: Arc<RecordedCommand>,
     /// The etcd members to connect to, starting with the one in use.
     endpoints: Vec<Slot>,
     /// The start revision is the first revision not yet printed.
@@ -44,14 +46,14 @@ impl WatchCommands {
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        text: Str,
+        recorded: Arc<RecordedCommand>,
         endpoints: Vec<Slot>,
         request: WatchCreateRequest,
         duration: Option<Span>,
     ) {
         let interrupted_at = duration.map(|span| cx.now() + span);
         let watch = WatchCommand {
-            text,
+            recorded,
             endpoints,
             request,
             last_response_at: None,
@@ -64,7 +66,9 @@ impl WatchCommands {
 
     /// Ends the newest watch with this command line.
     pub(super) fn interrupt(&mut self, cx: &mut Cx<'_>, text: &str) {
-        if let Some((&id, watch)) = self.running.iter().rfind(|(_, watch)| watch.text == text) {
+        if let Some((&id, watch)) =
+            self.running.iter().rfind(|(_, watch)| watch.recorded.sent == text)
+        {
             watch.send(cx, WatchRequest::Cancel(watch.request.watch_id));
             self.running.remove(&id);
         }
@@ -160,7 +164,7 @@ impl WatchCommand {
                 "watch was canceled ({reason}); Error: watch is canceled by the server"
             );
             log(EtcdctlOutput::Exited(Err(error.clone()), None));
-            record_command_output(cx, &self.text, Some(Err(error)));
+            record_command_output(cx, &self.recorded, Some(Err(error)));
             return false;
         }
         if let Some(last) = response.events.last() {
@@ -168,13 +172,13 @@ impl WatchCommand {
             log(EtcdctlOutput::Events(response.events.to_vec()));
             record_command_output(
                 cx,
-                &self.text,
+                &self.recorded,
                 Some(Ok(output::format_events(&response.events).into())),
             );
         } else if response.is_progress() {
             let text = arcstr::format!("progress notify: {}", response.revision);
             log(EtcdctlOutput::Line(text.clone()));
-            record_command_output(cx, &self.text, Some(Ok(text)));
+            record_command_output(cx, &self.recorded, Some(Ok(text)));
         } else if self.request.start_revision == 0 {
             self.request.start_revision = response.revision + 1;
         }

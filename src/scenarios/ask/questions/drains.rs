@@ -119,13 +119,13 @@ pub(super) fn run_drain(
     flags.extend(timeout.map(|span| format!(", timeout: \"{}s\"", span.as_secs())));
     let step =
         format!("drain(node: {}, delete_emptydir_data: true{flags})", quote_ron_string(node));
-    let (skip, command) = (trial.result_count(), drain_command(node));
+    let skip = trial.result_count();
     trial.schedule_step(study, step, String::new())?;
     let quiet = QUIET_PERIOD + timeout.unwrap_or(Span::ZERO);
     trial.run_until_done_or_idle((quiet, MAX_WAIT + quiet), &mut |trial| {
-        trial.command_results(skip, &command).next().is_some()
+        trial.drain_result(skip, node).is_some()
     });
-    Ok(trial.command_results(skip, &command).next().cloned())
+    Ok(trial.drain_result(skip, node).cloned())
 }
 
 /// Drains a node, and finds the blockers if that does not succeed.

@@ -33,6 +33,7 @@ use crate::ui_texts::ask::{
 };
 use crate::ui_texts::diagnostics::charts::ChartText;
 use crate::ui_texts::escaping::quote_ron_string;
+use crate::wire::recorded_command::CommandVerb;
 
 use super::QuestionSpec;
 use super::rollout::min_ready_duration;
@@ -133,7 +134,7 @@ impl FitExperiment {
         let count = steps.len() + self.files.len();
         trial.apply_manifests(study, steps.into_iter().chain(files).collect())?;
         trial.run_until_done_or_idle((MAX_WAIT, Span::mins(5)), &mut |trial| {
-            trial.command_results(skip, APPLY).count() >= count
+            trial.command_results(skip, CommandVerb::Apply).count() >= count
         });
         if self.objects.iter().any(|object| object.kind() == Kind::CronJob) {
             // A Job may need the other workloads.
@@ -151,8 +152,9 @@ impl FitExperiment {
         }
         let pause = self.objects.iter().map(min_ready_duration).max().unwrap_or(Span::ZERO);
         trial.run_until_done_or_idle((QUIET_PERIOD + pause, MAX_WAIT), &mut |_| false);
-        let errors =
-            trial.command_results(skip, APPLY).chain(trial.command_results(skip, CREATE_JOB));
+        let errors = trial
+            .command_results(skip, CommandVerb::Apply)
+            .chain(trial.command_results(skip, CommandVerb::Create));
         let errors = errors.filter_map(|result| result.as_ref().err());
         Ok(errors.map(|text| redact_values(text, &self.objects).into()).collect())
     }

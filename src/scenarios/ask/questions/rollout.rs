@@ -20,6 +20,7 @@ use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, DumpText, ProblemText,
 };
 use crate::ui_texts::escaping::quote_ron_string;
+use crate::wire::recorded_command::CommandVerb;
 
 use super::QuestionSpec;
 
@@ -169,7 +170,7 @@ impl RolloutExperiment {
         let after = request_counts(trial);
         observed.requests = has_clients.then_some((after.0 - before.0, after.1 - before.1));
         observed.error = trial
-            .command_results(skip, COMMAND)
+            .command_results(skip, CommandVerb::RolloutRestart)
             .find_map(|result| result.as_ref().err())
             .map(|error| truncate_lines(error));
         observed

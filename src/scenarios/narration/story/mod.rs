@@ -53,6 +53,7 @@ use crate::simulation_texts::story::ComponentMessage;
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
+use crate::wire::recorded_command::{CommandTool, RecordedCommand};
 
 use elections::Elections;
 use entries::ShownLines;
@@ -101,6 +102,12 @@ struct StepNote {
 impl StoryFact<'_> {
     fn field(&self, name: &str) -> &str {
         field(self.fields, name)
+    }
+
+    fn command(&self) -> Option<&RecordedCommand> {
+        let what = &self.observation.facts.get(self.id)?.what;
+        let FactKind::Noted(Note::Kubectl { command, .. }) = what else { return None };
+        Some(command)
     }
 
     /// The name of the Kubernetes object that the recorded event is about.
@@ -261,7 +268,7 @@ impl Story {
         if !is_finished {
             let (at, last) = std::mem::replace(&mut self.last_command, (fact.at, command.into()));
             // One typed command can send several requests.
-            let request = fact.fields.field("request").map(crate::observe::RecordedCommand::parse);
+            let request = fact.command().filter(|command| command.typed.is_some());
             let is_repeat = last == command
                 && request.is_some_and(|sent| sent.continues_after(fact.at.since(at)));
             if !is_repeat && !self.start_up.on_command(fact, self.lang) {
@@ -281,9 +288,8 @@ impl Story {
                 StoryLine::new(fact.at, LineSeverity::Bad, VerdictText::Refused, &[("why", error)]);
         }
         // Omit kubectl's output on success, but show etcdctl's output, because it is the purpose of the step.
-        if line.tone == LineSeverity::Bad
-            || command.starts_with("etcdctl") && fact.field("answer").len() > 2
-        {
+        let is_etcdctl = fact.command().is_some_and(|command| command.tool == CommandTool::Etcdctl);
+        if line.tone == LineSeverity::Bad || is_etcdctl && fact.field("answer").len() > 2 {
             self.timeline.add(line);
         }
     }

@@ -7,6 +7,7 @@ use crate::scenario::Plan;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::recorded_command::CommandVerb;
 
 use super::story_line::{StoryLine, list_names};
 use super::workloads::QUIET_TIME;
@@ -60,7 +61,7 @@ impl StartUp {
     pub(super) fn on_command(&mut self, fact: StoryFact<'_>, lang: Lang) -> bool {
         let command = fact.field("command");
         let is_initial = self.applies_left > 0
-            && command.starts_with("kubectl apply")
+            && fact.command().is_some_and(|command| command.verb == CommandVerb::Apply)
             && !self.later_applies.contains(&fact.at);
         if is_initial {
             self.applies_left -= 1;

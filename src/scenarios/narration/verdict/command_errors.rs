@@ -26,9 +26,8 @@ pub(super) fn list_errors(joined: &str, run: &Run, lang: Lang) -> Vec<String> {
         let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(output)) }) = fact else {
             return None;
         };
-        let has_files = command.split(' ').any(|word| ["apply", "-f", "-k"].contains(&word));
         let error = output.lines().find_map(|line| line.strip_prefix("error: "));
-        (!has_files && output.lines().collect::<Vec<_>>().join("; ") == joined)
+        (!command.has_manifests && output.lines().collect::<Vec<_>>().join("; ") == joined)
             .then_some(error.unwrap_or(joined))
     });
     let is_success = |line: &&str| {

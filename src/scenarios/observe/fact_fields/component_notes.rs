@@ -3,13 +3,13 @@
 use crate::api::{Kind, Str};
 use crate::cluster::Directory;
 use crate::kernel::KernelNote;
-use crate::observe::RecordedCommand;
 use crate::wire::Note;
 use crate::wire::etcd::member_number;
 use crate::wire::manual_deployment_messages::ManualAction;
 use crate::wire::observer_notes::{
     AuthFailureDetails, RaftNote, RaftRole, RequestLossReason, RequestNote,
 };
+use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 
 use super::{FactFields, cloud_machines, etcd_restore_losses, network_rules};
 
@@ -112,15 +112,14 @@ fn member_name(id: u64) -> Str {
 }
 
 /// Describes a command or its result.
-fn describe_command(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFields {
-    let command = RecordedCommand::parse(command);
+fn describe_command(command: &RecordedCommand, outcome: Option<&Result<Str, Str>>) -> FactFields {
     let fields = FactFields::new("kubectl");
     // A refused eviction is retried, so its error is not that of the typed command.
-    let fields = match command.typed {
-        Some(typed) if outcome.is_none() || !command.is_eviction() => {
-            fields.with_field("command", typed).with_field("request", command.sent)
+    let fields = match &command.typed {
+        Some(typed) if outcome.is_none() || command.verb != CommandVerb::Evict => {
+            fields.with_field("command", typed).with_field("request", &command.sent)
         }
-        Some(_) | None => fields.with_field("command", command.sent),
+        Some(_) | None => fields.with_field("command", &command.sent),
     };
     match outcome {
         None => fields,

@@ -13,17 +13,12 @@ use super::{Fact, FactId, FactKind, FactStore};
 use crate::observe::active_faults::runtime_slot;
 use crate::observe::committed_state::ObjectChange;
 use crate::observe::notable_changes::{is_container_restart, is_node_ready};
+use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 
 const KUBELET_USER_PREFIX: &str = "system:node:";
 
-/// If more simultaneous commands than this share a word, it is assumed to be a verb or kind rather than an
-/// object name. The limit is a Prova heuristic.
-const MAX_COMMANDS_PER_WORD: usize = 16;
-
-/// Splits a command line at spaces and slashes.
-fn command_words(line: &str) -> impl Iterator<Item = &str> {
-    line.split([' ', '/'])
-}
+/// How many simultaneous commands on objects of one name are told apart. The limit is a Prova heuristic.
+const MAX_COMMANDS_PER_NAME: usize = 16;
 
 /// How the cause of a note is determined.
 pub(super) enum CauseSource {
@@ -288,12 +283,12 @@ impl FactStore {
         origin.filter(|_| !origin_fact.is_some_and(is_other_node))
     }
 
-    /// Indexes a command by each of its words, to avoid scanning thousands of simultaneous commands.
-    pub(super) fn index_command(&mut self, id: FactId, at: SimTime, line: &str) {
-        for word in command_words(line) {
-            let key = (at, word.into());
+    /// Indexes a command by the names of its targets, to avoid scanning thousands of simultaneous commands.
+    pub(super) fn index_command(&mut self, id: FactId, at: SimTime, command: &RecordedCommand) {
+        for name in command.target_names() {
+            let key = (at, name.clone());
             let existing = self.commands.get(&key).map_or(&[][..], Vec::as_slice);
-            if existing.len() < MAX_COMMANDS_PER_WORD {
+            if existing.len() < MAX_COMMANDS_PER_NAME {
                 let ids = [existing, &[id]].concat();
                 self.commands.insert(key, ids);
             }
@@ -321,17 +316,14 @@ impl FactStore {
         let candidates = self.commands.get(&(self.get(first)?.at, change.key.name.clone()))?;
         let candidates =
             candidates.iter().copied().filter(|id| *id >= first).filter_map(as_command);
-        let mentions = |line: &str, word: &str| {
-            command_words(line).any(|token| token.eq_ignore_ascii_case(word))
+        let differences = |command: &RecordedCommand| {
+            [
+                !command.names(change.kind, &change.key.name),
+                (command.verb == CommandVerb::Scale) != (call.part == "scale"),
+                matches!(command.verb, CommandVerb::Delete { .. }) != (call.verb == "delete"),
+            ]
         };
-        let differs = |line: &str| {
-            let verbs = [("scale", call.part), ("delete", call.verb)];
-            (
-                !mentions(line, change.kind.name()),
-                verbs.map(|(word, actual)| mentions(line, word) != (actual == word)),
-            )
-        };
-        candidates.min_by_key(|(_, line)| differs(line)).map(|(id, _)| id)
+        candidates.min_by_key(|(_, command)| differences(command)).map(|(id, _)| id)
     }
 
     /// An HPA runs on a timer, so its inherited cause (`origin`) is only its own previous action. If it uses

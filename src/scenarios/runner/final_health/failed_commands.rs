@@ -6,7 +6,8 @@ use crate::Run;
 use crate::api::Kind;
 use crate::api::command_failure::ErrorDetail;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::{FactId, FactKind, Observation};
+use crate::observe::{CommandRun, FactId, FactKind, Observation};
+use crate::wire::recorded_command::CommandTool;
 use crate::wire::{FaultEffect, Note};
 
 use super::{ControlPlaneOutage, control_plane_outage};
@@ -50,13 +51,13 @@ pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDet
     }
 
     let required = LazyCell::new(|| required_namespaces(run, observation));
-    for command in observation.command_runs() {
-        let Some((id, Err(output))) = command.answer else { continue };
+    for CommandRun { start, command, answer } in observation.command_runs() {
+        let Some((id, Err(output))) = answer else { continue };
         // A `request` step replays a client request, and conflicts are normal for clients.
-        if command.line.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
+        if command.tool == CommandTool::ApiRequest {
             continue;
         }
-        let errors = observation.steps.errors_of(command.start);
+        let errors = observation.steps.errors_of(start);
         if let Some(text) = without_warned_errors(output, errors, required.as_ref()) {
             failures.insert(id, (CommandFailure::Answer(text), errors));
         }

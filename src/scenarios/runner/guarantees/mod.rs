@@ -17,17 +17,15 @@ mod finalizers;
 mod running_pods;
 mod surplus_pods;
 
-use crate::api::{Kind, Object, ObjectKey, Pod, Str};
+use crate::api::{Kind, Object, ObjectKey, Pod};
 use crate::cluster::{ActorRole, Cluster};
 use crate::kernel::{Sim, SimTime};
 use crate::observe::invalidation_journal::JournalEntry;
-use crate::observe::{
-    CommittedState, FactId, FactKind, ObjectChange, Observation, RecordedCommand,
-};
+use crate::observe::step_log::StepLog;
+use crate::observe::{CommittedState, ObjectChange, Observation};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::guarantee::Property;
 use crate::scenario::plan::Plan;
-use crate::wire::Note;
 
 use super::judge::{ExpectationFailure, ExpectationOutcome};
 use super::observed_value::ObservedValue;
@@ -36,6 +34,7 @@ use super::observed_value::ObservedValue;
 #[derive(Clone, Copy)]
 struct ClusterView<'r> {
     model: &'r CommittedState,
+    steps: &'r StepLog,
     world: &'r Cluster,
     now: SimTime,
 }
@@ -71,12 +70,10 @@ pub(super) struct GuaranteeMonitor {
     windows: Vec<GuaranteeWindow>,
     /// The start time of the next window in which a guarantee is checked.
     next_opening: SimTime,
-    /// The read position in the change journal. `facts` is the corresponding position in the fact log.
+    /// The read position in the change journal.
     position: usize,
-    facts: u32,
     running: running_pods::RunningPods,
     budgets: budgets::BudgetChecker,
-    finalizers: finalizers::FinalizerChecker,
     surplus: surplus_pods::SurplusPodChecker,
 }
 
@@ -165,8 +162,8 @@ impl GuaranteeMonitor {
                     self.on_change(change, view);
                     (objects, nodes) = (true, nodes || change.kind == Kind::Node);
                 }
-                JournalEntry::Command => self.forward_commands_to_checkers(observation),
                 JournalEntry::Object(_)
+                | JournalEntry::Command
                 | JournalEntry::Leaders
                 | JournalEntry::Audit(_)
                 | JournalEntry::File
@@ -185,26 +182,11 @@ impl GuaranteeMonitor {
         });
     }
 
-    /// Passes every command to the checkers, because a change that a user requested is not a violation.
-    fn forward_commands_to_checkers(&mut self, observation: &Observation) {
-        let end = u32::try_from(observation.facts.len()).unwrap_or(u32::MAX);
-        for fact in (self.facts..end).filter_map(|id| observation.facts.get(FactId(id))) {
-            if let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what {
-                let command = &Str::from(RecordedCommand::parse(command).sent);
-                self.running.on_command(command, outcome.as_ref().map(Result::is_ok));
-                if outcome.is_none() {
-                    self.finalizers.on_command(command);
-                }
-            }
-        }
-        self.facts = end;
-    }
-
     fn on_change(&mut self, change: &ObjectChange, view: ClusterView<'_>) {
         self.running.on_change(change, view.model);
         let found = [
             (Property::BudgetsHonored, self.budgets.on_change(change, view.model)),
-            (Property::FinalizersHonored, self.finalizers.on_change(change)),
+            (Property::FinalizersHonored, finalizers::find_lost_finalizer(change, view.steps)),
             (Property::NoSurplusPods, self.surplus.on_change(change, view.model)),
         ];
         for (property, breach) in found {
@@ -273,7 +255,12 @@ fn evaluate_property(
 }
 
 fn cluster_view<'r>(sim: &'r Sim<Cluster>, observation: &'r Observation) -> ClusterView<'r> {
-    ClusterView { model: &observation.model, world: sim.world(), now: sim.now() }
+    ClusterView {
+        model: &observation.model,
+        steps: &observation.steps,
+        world: sim.world(),
+        now: sim.now(),
+    }
 }
 
 fn to_failure(
@@ -294,9 +281,4 @@ fn downcast_to_pod(object: Option<&Object>) -> Option<&Pod> {
 /// Whether a pod counts as a replica: it is neither terminal nor terminating.
 fn is_active(pod: &Pod) -> bool {
     !pod.is_terminal() && !pod.metadata.is_terminating()
-}
-
-/// Whether a command contains `name` as a word or path segment.
-fn command_mentions_name(command: &str, name: &Str) -> bool {
-    command.split([' ', '/', '?']).any(|word| word == name.as_str())
 }

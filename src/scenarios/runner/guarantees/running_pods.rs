@@ -7,8 +7,9 @@ use crate::api::{Kind, Node, ObjectKey, Pod, Quantity, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 use crate::runtime::PodActivity;
+use crate::wire::step_reports::SafeguardOverride;
 
-use super::{ClusterView, GuaranteeViolation, command_mentions_name, downcast_to_pod};
+use super::{ClusterView, GuaranteeViolation, downcast_to_pod};
 
 /// The taint with which an administrator marks a node as out of service.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
@@ -17,10 +18,8 @@ const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 pub(super) struct RunningPods {
     /// The number of running containers per node at the last check.
     containers: OrderedMap<Str, usize>,
-    /// Force deletions that have not succeeded yet. A timed-out request may still take effect.
-    pending_deletions: Vec<Str>,
-    /// StatefulSet pods that were force-deleted.
-    force_deleted: OrderedSet<Uid>,
+    /// The StatefulSet pods whose Node was deleted or out of service.
+    without_node: OrderedSet<Uid>,
 }
 
 impl RunningPods {
@@ -30,22 +29,7 @@ impl RunningPods {
         self.containers.insert(node.clone(), now) != Some(now)
     }
 
-    /// Records the start or completion of a command.
-    pub(super) fn on_command(&mut self, command: &Str, succeeded: Option<bool>) {
-        let is_forced = command.contains("--force") && command.starts_with("kubectl delete")
-            || command.contains("--grace-period=0")
-            || command.contains("gracePeriodSeconds=0");
-        let index = self.pending_deletions.iter().position(|pending| pending == command);
-        match (succeeded, index) {
-            (None, _) if is_forced => self.pending_deletions.push(command.clone()),
-            (Some(true), Some(index)) => drop(self.pending_deletions.remove(index)),
-            (None | Some(_), _) => {}
-        }
-    }
-
-    /// A pod can be removed without kubelet confirmation in three ways: force deletion, Node deletion, or the
-    /// out-of-service taint.
-    /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
+    /// Records a pod that can be removed without its kubelet's confirmation, because of its Node.
     pub(super) fn on_change(&mut self, change: &ObjectChange, model: &CommittedState) {
         let Some(pod) = downcast_to_pod(change.old.as_ref()).filter(|pod| is_stateful_set_pod(pod))
         else {
@@ -55,21 +39,15 @@ impl RunningPods {
         let is_node_gone = node
             .and_then(|node| node.as_kind::<Node>())
             .is_none_or(|node| node.spec.taints.iter().any(|taint| taint.key == OUT_OF_SERVICE));
-        let targets_pod = |command: &Str| {
-            let is_broad =
-                [" -l", " --selector", " --all"].iter().any(|flag| command.contains(flag));
-            is_broad
-                || command_mentions_name(command, &pod.metadata.name)
-                || command_mentions_name(command, &pod.spec.node_name)
-        };
-        if !pod.spec.node_name.is_empty()
-            && (is_node_gone || self.pending_deletions.iter().any(targets_pod))
-        {
-            self.force_deleted.insert(pod.metadata.uid);
+        if is_node_gone && !pod.spec.node_name.is_empty() {
+            self.without_node.insert(pod.metadata.uid);
         }
     }
 
-    /// Finds two running StatefulSet pods with the same name, where neither was force-deleted.
+    /// Finds two running StatefulSet pods with the same name. A pod does not count after a force deletion, the
+    /// deletion of its Node, or the out-of-service taint.
+    ///
+    /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
     pub(super) fn find_duplicate_ordinal(
         &self,
         view: ClusterView<'_>,
@@ -78,7 +56,10 @@ impl RunningPods {
         for node in view.world.node_names() {
             for pod in pods_running_on_node(node, view) {
                 let (key, uid) = (pod.metadata.key(), pod.metadata.uid);
-                if !is_stateful_set_pod(pod) || self.force_deleted.contains(&uid) {
+                if !is_stateful_set_pod(pod)
+                    || self.without_node.contains(&uid)
+                    || view.steps.has_user_overridden(uid, SafeguardOverride::ForcedDeletion)
+                {
                     continue;
                 }
                 let (other, other_node) = *first.entry(key.clone()).or_insert((uid, node));

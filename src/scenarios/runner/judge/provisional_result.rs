@@ -4,20 +4,16 @@
 //! The write of a step at 40 s reaches etcd some milliseconds later, so a window that opens at 40 s still
 //! sees the old pod template.
 
+use std::sync::Arc;
+
 use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::observe::Observation;
 use crate::predicate_evaluation::matching_objects;
 use crate::scenario::expect::predicate::Predicate;
+use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 
 use super::cached_predicate::CachedPredicate;
-
-/// The words that identify commands that can run for a long time and do not change a workload's spec.
-const WAITING_COMMANDS: [&str; 6] = ["delete", "drain", "etcdctl", "get", "status", "wait"];
-
-/// The words that identify commands that are meant to change a spec.
-const UPDATING_COMMANDS: [&str; 7] =
-    ["apply", "patch", "replace", "restart", "scale", "set", "undo"];
 
 /// The time at which a predicate became true, and the `metadata.generation` of its workloads at that time.
 #[derive(Clone, Debug)]
@@ -44,7 +40,18 @@ fn generations(predicate: &CachedPredicate, observation: &Observation) -> Vec<i6
 /// Whether a command that began by `at` may still change a workload.
 fn has_pending_write(at: SimTime, observation: &Observation) -> bool {
     observation.pending_commands().iter().any(|(began, command)| {
-        *began <= at && !command.split(' ').take(3).any(|word| WAITING_COMMANDS.contains(&word))
+        // These can run for a long time, and do not change a workload's spec.
+        let only_waits = matches!(
+            command.verb,
+            CommandVerb::Delete { .. }
+                | CommandVerb::Drain
+                | CommandVerb::Evict
+                | CommandVerb::Etcd(_)
+                | CommandVerb::Read { .. }
+                | CommandVerb::RolloutStatus
+                | CommandVerb::Wait { .. }
+        );
+        *began <= at && !only_waits
     })
 }
 
@@ -76,13 +83,13 @@ impl ProvisionalResult {
 /// The commands that were updating a predicate's workloads when it became true.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingUpdates {
-    commands: Vec<Str>,
+    commands: Vec<Arc<RecordedCommand>>,
     /// The number of commands that had finished when the predicate became true.
     answered: usize,
 }
 
-/// Whether a command line may update a workload whose rollout or readiness the leaf predicate tests.
-fn may_update(command: &str, leaf: &Predicate, observation: &Observation) -> bool {
+/// Whether a command may update a workload whose rollout or readiness the leaf predicate tests.
+fn may_update(command: &RecordedCommand, leaf: &Predicate, observation: &Observation) -> bool {
     let target = if let Predicate::RolledOut(spec) = leaf {
         &spec.of.value
     } else if let Predicate::Ready(spec) | Predicate::Available(spec) = leaf
@@ -92,12 +99,18 @@ fn may_update(command: &str, leaf: &Predicate, observation: &Observation) -> boo
     } else {
         return false;
     };
-    let has_word = |word: &str| command.split([' ', '/', ',']).any(|other| other == word);
-    // With these flags, a command can update objects whose names are not on the command line.
-    let is_unnamed = ["-f", "-k", "-l", "--all"].into_iter().any(has_word);
-    UPDATING_COMMANDS.into_iter().any(has_word)
+    let is_update = matches!(
+        command.verb,
+        CommandVerb::Apply
+            | CommandVerb::RolloutRestart
+            | CommandVerb::RolloutUndo { .. }
+            | CommandVerb::Scale
+            | CommandVerb::Update
+    );
+    is_update
         && matching_objects(target, &observation.model).any(|object| {
-            object.template().is_some() && (is_unnamed || has_word(object.meta().name.as_str()))
+            let is_selected = command.targets.iter().any(|target| target.selects(object));
+            object.template().is_some() && (command.has_manifests || is_selected)
         })
 }
 
@@ -105,19 +118,17 @@ impl PendingUpdates {
     pub(super) fn new(predicate: &CachedPredicate, observation: &Observation) -> Self {
         let pending = observation.pending_commands().iter().map(|(_, command)| command);
         let updates = pending.filter(|command| {
-            predicate
-                .leaves
-                .iter()
-                .any(|leaf| may_update(command.as_str(), &leaf.predicate, observation))
+            predicate.leaves.iter().any(|leaf| may_update(command, &leaf.predicate, observation))
         });
         PendingUpdates { commands: updates.cloned().collect(), answered: observation.answers.len() }
     }
 
     /// Returns the first of these commands that has failed or has not finished yet.
     pub(super) fn first_unconfirmed(&self, observation: &Observation) -> Option<&Str> {
-        self.commands.iter().find(|command| {
+        let command = self.commands.iter().find(|command| {
             let mut answers = observation.answers.iter().skip(self.answered);
             answers.find(|(other, _)| other == *command).is_none_or(|(_, result)| result.is_err())
-        })
+        })?;
+        Some(command.shown())
     }
 }

@@ -14,7 +14,7 @@ use crate::api::Str;
 use crate::api::command_failure::{ErrorDetail, FailureCause};
 use crate::kernel::{EventId, OrderedMap};
 use crate::observe::step_log::CommandRecord;
-use crate::observe::{CommandRun, FactKind, Observation, RecordedCommand};
+use crate::observe::{CommandRun, FactKind, Observation};
 use crate::predicate_evaluation::command_answers::named_answer;
 use crate::run::Run;
 use crate::scenario::expect::Expectation;
@@ -22,38 +22,19 @@ use crate::scenario::expect::predicate::{CommandOutputPredicate, Predicate};
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::{Action, FaultDescription, fault_description};
 use crate::verdict::Untested;
+use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 use crate::wire::step_reports::CommandEnding;
 use crate::wire::{FaultEffect, Note};
 
-use super::absent_targets::Arguments;
+use super::absent_targets::{awaits_unknown_deletion, names_unknown_revision};
 use super::{
     ExecutedStep, Miss, MissReason, StepFindings, all_steps_may_miss, in_step, may_miss, spelling,
 };
 
 const MAX_ERROR_CHARS: usize = 300;
 
-/// The global flags of kubectl, and those of `wait` and `rollout undo`, whose value may be a separate word.
-pub(crate) const FLAGS_WITH_VALUE: [&str; 16] = [
-    "-n",
-    "--namespace",
-    "--as",
-    "--as-group",
-    "--context",
-    "--request-timeout",
-    "--for",
-    "--timeout",
-    "-l",
-    "--selector",
-    "--field-selector",
-    "-f",
-    "--filename",
-    "-o",
-    "--output",
-    "--to-revision",
-];
-
 struct Command<'r> {
-    line: &'r str,
+    recorded: &'r RecordedCommand,
     answer: Option<&'r Result<Str, Str>>,
     record: CommandRecord,
     errors: &'r [ErrorDetail],
@@ -70,33 +51,8 @@ pub(super) struct CommandLog<'r> {
 }
 
 impl Command<'_> {
-    /// Returns the command's verb and the word after it, such as `rollout` and `undo`.
-    fn verb(&self) -> [&str; 2] {
-        let words = self.line.split_whitespace();
-        let mut plain = words.clone().zip(words.skip(1)).filter_map(|(before, word)| {
-            (!word.starts_with('-') && !FLAGS_WITH_VALUE.contains(&before)).then_some(word)
-        });
-        [plain.next().unwrap_or_default(), plain.next().unwrap_or_default()]
-    }
-
-    fn has_flag(&self, flags: &[&str]) -> bool {
-        self.line.split([' ', '=']).any(|word| flags.contains(&word))
-    }
-
     fn is_wait(&self) -> bool {
-        matches!(self.verb(), ["wait", _] | ["rollout", "status"])
-    }
-
-    /// Whether the command is meant to run until it is interrupted.
-    fn is_stream(&self) -> bool {
-        match self.verb() {
-            ["get" | "events", _] => {
-                self.line.starts_with("kubectl")
-                    && self.has_flag(&["-w", "--watch", "--watch-only"])
-            }
-            ["logs", _] => self.has_flag(&["-f", "--follow"]),
-            verb => matches!(verb, ["watch", _] | ["lease", "keep-alive"]),
-        }
+        matches!(self.recorded.verb, CommandVerb::Wait { .. } | CommandVerb::RolloutStatus)
     }
 
     /// Whether the command should have changed an object and did not.
@@ -107,9 +63,14 @@ impl Command<'_> {
     /// Whether it is normal for the command to change nothing, as when a manifest is applied twice to test idempotence,
     /// or when a maintenance drains a cordoned node that happens to have no pod.
     fn may_change_nothing(&self) -> bool {
-        let is_repeatable =
-            matches!(self.verb(), ["apply" | "drain" | "taint", _] | ["rollout", "undo"]);
-        is_repeatable || self.has_flag(&["--ignore-not-found"])
+        matches!(
+            self.recorded.verb,
+            CommandVerb::Apply
+                | CommandVerb::Delete { ignores_not_found: true }
+                | CommandVerb::Drain
+                | CommandVerb::RolloutUndo { .. }
+                | CommandVerb::Taint { .. }
+        )
     }
 
     fn failure_cause(&self) -> Option<FailureCause> {
@@ -125,7 +86,7 @@ impl Command<'_> {
 
     fn miss(&self, reason: MissReason) -> Miss {
         let Some(error) = self.error() else {
-            return Miss::new(reason, format!("`{}`", self.line));
+            return Miss::new(reason, format!("`{}`", self.recorded.sent));
         };
         // Skip the progress lines that kubectl prints before the error.
         let lines =
@@ -134,7 +95,7 @@ impl Command<'_> {
         let error = if lines.is_empty() { error.replace('\n', "; ") } else { lines.join("; ") };
         let start: String = error.chars().take(MAX_ERROR_CHARS).collect();
         let ellipsis = if start.len() < error.len() { "…" } else { "" };
-        Miss::new(reason, format!("`{}`: {start}{ellipsis}", self.line))
+        Miss::new(reason, format!("`{}`: {start}{ellipsis}", self.recorded.sent))
     }
 }
 
@@ -149,9 +110,9 @@ impl<'r> CommandLog<'r> {
                 failures.insert(fact.event, (description, target.as_str()));
             }
         }
-        for CommandRun { start, line, answer } in observation.command_runs() {
+        for CommandRun { start, command, answer } in observation.command_runs() {
             let command = Command {
-                line: RecordedCommand::parse(line).sent,
+                recorded: command,
                 answer: answer.map(|(_, outcome)| outcome),
                 record: observation.steps.command(start),
                 errors: observation.steps.errors_of(start),
@@ -226,7 +187,7 @@ impl<'r> CommandLog<'r> {
             return Some(command.miss(reason).suggest(similar));
         }
         // Skip drains, because an unfinished drain is reported separately, with its PodDisruptionBudget.
-        if !command.line.starts_with("kubectl drain ") {
+        if command.recorded.verb != CommandVerb::Drain {
             remarks.push(command.miss(reason).to_finding(Some(step)));
         }
         None
@@ -248,9 +209,7 @@ impl<'r> CommandLog<'r> {
         }
 
         let miss = first.miss(MissReason::Unchanged);
-        let is_server_side_apply = matches!(&step.action.value, Action::Request(request)
-            if request.request().content_type.contains("apply-patch"));
-        if !first.may_change_nothing() && !is_server_side_apply {
+        if !first.may_change_nothing() {
             return Some(miss);
         }
         if !all_steps_may_miss(self.run.plan()) {
@@ -260,13 +219,12 @@ impl<'r> CommandLog<'r> {
     }
 
     fn find_problem(&self, command: &Command<'_>, step: &PlannedStep) -> Option<MissReason> {
-        let action = &step.action.value;
         if command.answer.is_none() {
             let reason = if step.at == self.run.now() {
                 MissReason::AtTheEnd
             } else if command.is_wait() {
                 MissReason::WaitFailed
-            } else if command.is_stream() || matches!(action, Action::Flood(_)) {
+            } else if command.recorded.is_stream() {
                 return None;
             } else {
                 MissReason::Unanswered
@@ -288,26 +246,28 @@ impl<'r> CommandLog<'r> {
     }
 
     fn has_no_target(&self, command: &Command<'_>) -> bool {
-        let arguments = || Arguments::parse(command.line);
+        let recorded = command.recorded;
         match command.failure_cause() {
             // For a manifest, what is missing is a namespace or a CRD, and not a target of the step.
-            Some(FailureCause::NoTarget) => command.verb()[0] != "apply",
+            Some(FailureCause::NoTarget) => recorded.verb != CommandVerb::Apply,
             // A pruned revision did exist, so the refusal may be what the scenario demonstrates.
             Some(FailureCause::NoRevision) => {
-                arguments().names_unknown_revision(self.run, self.observation)
+                names_unknown_revision(recorded, self.run, self.observation)
             }
             Some(FailureCause::Refused | FailureCause::Invalid) => false,
             // These succeed without printing anything if their selector matches no object.
             None if matches!(
-                command.verb(),
-                ["rollout", "status" | "history" | "undo"] | ["drain" | "taint", _]
+                recorded.verb,
+                CommandVerb::Drain
+                    | CommandVerb::RolloutHistory
+                    | CommandVerb::RolloutStatus
+                    | CommandVerb::RolloutUndo { .. }
+                    | CommandVerb::Taint { .. }
             ) =>
             {
                 matches!(command.answer, Some(Ok(output)) if output.is_empty())
             }
-            None => {
-                command.is_wait() && arguments().awaits_unknown_deletion(self.run, self.observation)
-            }
+            None => awaits_unknown_deletion(recorded, self.run, self.observation),
         }
     }
 
@@ -315,7 +275,9 @@ impl<'r> CommandLog<'r> {
     fn is_expected(&self, command: &Command<'_>) -> bool {
         let Some(outcome) = command.answer else { return false };
         self.expected.iter().any(|answer| {
-            let Some(part) = named_answer(&answer.to, command.line, outcome) else { return false };
+            let Some(part) = named_answer(&answer.to, &command.recorded.sent, outcome) else {
+                return false;
+            };
             let (Ok(text) | Err(text)) = part;
             part.is_err() == outcome.is_err()
                 && answer.says.as_ref().is_none_or(|part| text.contains(part.as_str()))

@@ -3,11 +3,12 @@
 
 use crate::api::Kind;
 use crate::kernel::OrderedMap;
+use crate::kubectl_description::describe_kubectl;
 use crate::observe::{Fact, FactId};
 use crate::run::Run;
 use crate::scenario::steps::Action;
 
-use super::absent_targets::Arguments;
+use super::absent_targets::deletion_targets;
 use super::unused_names::changed_object;
 
 #[derive(Clone, Debug, Default)]
@@ -30,14 +31,15 @@ impl RetainedMatches {
         let start = std::mem::replace(&mut self.next_fact, end);
         for (index, step) in run.plan().steps.iter().enumerate() {
             let Action::Kubectl(kubectl) = &step.action.value else { continue };
-            let targets = Arguments::parse(&kubectl.command.value).deletion_targets();
+            let command = describe_kubectl(kubectl, &[]);
+            let targets = deletion_targets(&command);
             if targets.is_empty() {
                 continue;
             }
             for fact in (start..end).filter_map(|id| facts.get(FactId(id))) {
                 let Some(object) = changed_object(fact) else { continue };
                 for (position, target) in targets.iter().enumerate() {
-                    if target.matches(object) {
+                    if target.matches_metadata(object) {
                         self.facts.insert((index, position, object.kind()), fact.clone());
                     }
                 }

@@ -84,7 +84,7 @@ pub(super) fn find_answer(
     let mut last = None;
     let answers = observation.answers.iter().zip(observation.answer_times());
     for ((command, outcome), _) in answers.filter(|(_, at)| (start..=end).contains(at)) {
-        let Some(outcome) = command_answers::named_answer(&spec.to, command, outcome) else {
+        let Some(outcome) = command_answers::named_answer(&spec.to, &command.sent, outcome) else {
             continue;
         };
         let (failed, text) = match outcome {

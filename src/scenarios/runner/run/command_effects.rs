@@ -20,6 +20,7 @@ pub(super) struct CommandEffects {
     /// Whether a request failed for a reason other than a missing object.
     was_refused: bool,
     has_written_to_pod: bool,
+    reported_node_count: usize,
 }
 
 impl CommandEffects {
@@ -45,6 +46,20 @@ impl CommandEffects {
         if self.has_stored && !self.has_reported_write {
             self.has_reported_write = true;
             run.sim.note(start, StepReport::StoredWrite { command: start }.into());
+        }
+    }
+
+    /// Reports the nodes that a drain has finished with since the last call.
+    pub(super) fn report_drained_nodes(
+        &mut self,
+        run: &mut Run,
+        start: EventId,
+        invocation: &Invocation,
+    ) {
+        for node in invocation.drained_nodes().iter().skip(self.reported_node_count) {
+            let report = StepReport::NodeDrained { command: start, node: node.as_str().into() };
+            run.sim.note(start, report.into());
+            self.reported_node_count += 1;
         }
     }
 

@@ -4,10 +4,11 @@
 use std::ops::RangeInclusive;
 
 use crate::kernel::{EventId, SimTime};
-use crate::missed_steps::FLAGS_WITH_VALUE;
+use crate::kubectl_description::describe_kubectl;
 use crate::scenario::steps::Action;
 use crate::wire::etcd::{AlarmAction, EtcdRequest};
 use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
+use crate::wire::recorded_command::CommandVerb;
 
 use super::Run;
 use super::scheduled_actions::AgendaEntry;
@@ -39,15 +40,6 @@ pub(super) struct BegunStep {
     pub(super) impact: ExpectedImpact,
     /// The events that the step created, which include the start of each of its commands.
     pub(super) events: RangeInclusive<EventId>,
-}
-
-fn is_kubectl_exec(command: &str) -> bool {
-    let words: Vec<&str> = command.split_whitespace().take_while(|word| *word != "--").collect();
-    // The value of a flag can be spelled like a verb, as in `-n logs`.
-    let is_flag_value = |index: usize| index > 0 && FLAGS_WITH_VALUE.contains(&words[index - 1]);
-    let position = (0..words.len())
-        .find(|index| !is_flag_value(*index) && prova_kubectl::is_verb(words[*index]));
-    position.is_some_and(|index| words[index] == "exec")
 }
 
 fn is_etcdctl_read(command: &str) -> bool {
@@ -99,7 +91,7 @@ fn is_api_write(action: &Action) -> bool {
 
 fn impact_of(action: &Action) -> ExpectedImpact {
     if let Action::Kubectl(kubectl) = action {
-        return if is_kubectl_exec(&kubectl.command.value) {
+        return if describe_kubectl(kubectl, &[]).verb == CommandVerb::Exec {
             ExpectedImpact::Known(StepImpact::Indirect)
         } else if kubectl.parse_invocation().is_ok_and(|invocation| invocation.should_write()) {
             ExpectedImpact::UnlessStored(StepImpact::Indirect)

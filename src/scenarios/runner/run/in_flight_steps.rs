@@ -12,9 +12,10 @@ use prova_rest_api::{CompletedWrite, InFlight, RequestOutcome, RestContext};
 use crate::api::command_failure::FailureCause;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{EventId, Slot, intervention};
-use crate::observe::RecordedCommand;
+use crate::kubectl_description::describe_kubectl;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
+use crate::wire::recorded_command::{CommandTarget, CommandVerb, RecordedCommand};
 use crate::wire::step_reports::CommandEnding;
 
 use super::Run;
@@ -36,7 +37,7 @@ pub(super) struct InFlightSteps {
 /// A `request` step that is waiting for its response.
 #[derive(Clone, Debug)]
 struct PendingWrite {
-    text: Str,
+    command: Arc<RecordedCommand>,
     /// The event that started the step.
     start: EventId,
     /// The index of the user action, or `None` for a plan step.
@@ -67,31 +68,32 @@ impl Run {
     /// Starts a `request` or `kubectl` step. Of a `delete` step, only records which removed Jobs it covers.
     pub(super) fn begin_request(&mut self, step: (&Action, &[Object]), action: Option<usize>) {
         if let (Action::Kubectl(kubectl), manifest) = step {
-            let text = Str::from(kubectl.line());
-            let cause = self.record_command(&text, None);
+            let command = Arc::new(self.with_drained_nodes(describe_kubectl(kubectl, manifest)));
+            let cause = self.record_command(&command, None);
             self.record_partition_attempts();
-            match KubectlStep::new(kubectl, manifest, (text.clone(), cause)) {
-                Ok(command) => self.requests.commands.push(command),
+            match KubectlStep::new(kubectl, manifest, command.clone(), cause) {
+                Ok(step) => self.requests.commands.push(step),
                 Err(usage) => {
                     self.report_command_end(cause, CommandEnding::Failed(FailureCause::Invalid));
-                    self.record_command(&text, Some(Err(usage.into())));
+                    self.record_command(&command, Some(Err(usage.into())));
                 }
             }
         } else if let (Action::Request(request), _) = step {
-            let text =
-                RecordedCommand { sent: &step.0.target_text(), typed: step.0.typed_command() }
-                    .to_text();
-            let cause = self.record_command(&text, None);
+            let command = Arc::new(prova_rest_api::describe_request(
+                &request.request(),
+                step.0.typed_command(),
+            ));
+            let cause = self.record_command(&command, None);
             self.record_partition_attempts();
             self.select_removed_jobs(&request.request(), None);
             match self.submit_write(&request.request(), cause) {
                 Ok(in_flight) => self.requests.writes.push(PendingWrite {
-                    text,
+                    command,
                     start: cause,
                     action,
                     in_flight,
                 }),
-                Err(answer) => self.finish_request(&text, cause, action, answer),
+                Err(answer) => self.finish_request(&command, cause, action, answer),
             }
         } else if let (Action::Delete(delete), Some(observation)) = (step.0, &mut self.observation)
         {
@@ -102,6 +104,20 @@ impl Run {
                 .filter(|meta| delete.of.value.matches(Kind::Job, &meta.namespace, &meta.name));
             observation.outcomes.selected_jobs = selected.map(|meta| meta.uid).collect();
         }
+    }
+
+    /// Replaces the selector of a drain with the nodes that it selects now, as kubectl is about to do.
+    fn with_drained_nodes(&self, mut command: RecordedCommand) -> RecordedCommand {
+        if command.verb == CommandVerb::Drain
+            && let [target] = command.targets.as_slice()
+            && target.selector.is_some()
+        {
+            let nodes = self.sim.world().stored(Kind::Node);
+            let selected = nodes.iter().filter(|node| target.selects(node));
+            command.targets =
+                selected.map(|node| CommandTarget::object(Kind::Node, &node.key())).collect();
+        }
+        command
     }
 
     /// Tells the observer which Jobs a deletion would cover if they had not been cleaned up. kubectl deletes a
@@ -149,14 +165,20 @@ impl Run {
         let before = self.sim.last_event();
         for mut write in std::mem::take(&mut self.requests.writes) {
             match write.in_flight.poll(&mut self.sim) {
-                Some(answer) => self.finish_request(&write.text, write.start, write.action, answer),
+                Some(answer) => {
+                    self.finish_request(&write.command, write.start, write.action, answer)
+                }
                 None => self.requests.writes.push(write),
             }
         }
-        for mut command in std::mem::take(&mut self.requests.commands) {
-            match command.advance(self) {
-                Some(outcome) => drop(self.record_command(command.text(), Some(outcome))),
-                None => self.requests.commands.push(command),
+        for mut step in std::mem::take(&mut self.requests.commands) {
+            match step.advance(self) {
+                Some(outcome) => {
+                    if let Some(command) = step.command() {
+                        self.record_command(command, Some(outcome));
+                    }
+                }
+                None => self.requests.commands.push(step),
             }
         }
         if self.sim.last_event() != before {
@@ -166,14 +188,14 @@ impl Run {
 
     fn finish_request(
         &mut self,
-        text: &Str,
+        command: &Arc<RecordedCommand>,
         start: EventId,
         action: Option<usize>,
         answer: CompletedWrite,
     ) {
         self.report_request_end(start, &answer);
         let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
-        self.record_command(text, Some(outcome));
+        self.record_command(command, Some(outcome));
         let responses = &mut self.requests.responses;
         responses.extend(action.map(|number| (number, Arc::new(answer))));
         if responses.len() > MAX_RESPONSES {
@@ -181,7 +203,11 @@ impl Run {
         }
     }
 
-    fn record_command(&mut self, command: &Str, outcome: Option<Result<Str, Str>>) -> EventId {
+    fn record_command(
+        &mut self,
+        command: &Arc<RecordedCommand>,
+        outcome: Option<Result<Str, Str>>,
+    ) -> EventId {
         let event = self.sim.intervene(Slot::OUTSIDE, intervention::REQUEST_STEP);
         self.sim.note(event, Note::Kubectl { command: command.clone(), outcome });
         event

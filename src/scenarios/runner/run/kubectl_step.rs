@@ -15,6 +15,7 @@ use crate::kubectl_session::{REQUEST_TIMEOUT, kubeconfig_users, timeout_response
 use crate::runtime::ExternalProgram;
 use crate::scenario::steps::kubectl::RunKubectl;
 use crate::wire::Note;
+use crate::wire::recorded_command::RecordedCommand;
 
 use super::Run;
 use super::command_effects::CommandEffects;
@@ -35,7 +36,8 @@ const DIAL_TIMEOUT: Span = Span::secs(30);
 
 #[derive(Clone, Debug)]
 pub(super) struct KubectlStep {
-    text: Str,
+    /// `None` for a kubectl in a pod, which is not recorded as a command.
+    command: Option<Arc<RecordedCommand>>,
     cause: EventId,
     invocation: Invocation,
     /// The pod in which kubectl runs, or `None` if the command is a step of the scenario.
@@ -75,18 +77,18 @@ impl KubectlStep {
     pub(super) fn new(
         step: &RunKubectl,
         manifest: &[Object],
-        (text, cause): (Str, EventId),
+        command: Arc<RecordedCommand>,
+        cause: EventId,
     ) -> Result<KubectlStep, String> {
-        let names_namespace =
-            |word: &str| word.starts_with("-n") || word.starts_with("--namespace");
-        let has_namespace_flag = step.command.value.split_whitespace().any(names_namespace);
+        let invocation = step.parse_invocation()?;
+        let has_namespace_flag = invocation.flag("namespace").is_some();
         let documents =
             manifest.iter().map(|object| original_json(object, has_namespace_flag)).collect();
         Ok(KubectlStep {
-            text,
+            command: Some(command),
             cause,
             documents,
-            ..KubectlStep::from_invocation(step.parse_invocation()?)
+            ..KubectlStep::from_invocation(invocation)
         })
     }
 
@@ -109,7 +111,7 @@ impl KubectlStep {
 
     fn from_invocation(invocation: Invocation) -> KubectlStep {
         KubectlStep {
-            text: Str::default(),
+            command: None,
             cause: EventId::NONE,
             invocation,
             pod: None,
@@ -125,8 +127,8 @@ impl KubectlStep {
         }
     }
 
-    pub(super) const fn text(&self) -> &Str {
-        &self.text
+    pub(super) const fn command(&self) -> Option<&Arc<RecordedCommand>> {
+        self.command.as_ref()
     }
 
     pub(super) fn error_details(&self) -> &[ErrorDetail] {
@@ -138,6 +140,7 @@ impl KubectlStep {
         loop {
             let step = self.resume(run)?;
             self.effects.report_stored_write(run, self.cause);
+            self.effects.report_drained_nodes(run, self.cause, &self.invocation);
             if self.stdout.len() + self.stderr.len() < MAX_OUTPUT_BYTES {
                 self.stdout.push_str(&step.stdout);
                 self.stderr.push_str(&step.stderr);

@@ -117,5 +117,5 @@ fn leader_count(run: &Run, name: &str) -> usize {
 
 fn has_command_succeeded(run: &Run, start: &str) -> bool {
     let mut answers = run.seen().into_iter().flat_map(|observation| observation.answers.iter());
-    answers.any(|(command, answer)| command.starts_with(start) && answer.is_ok())
+    answers.any(|(command, answer)| command.sent.starts_with(start) && answer.is_ok())
 }

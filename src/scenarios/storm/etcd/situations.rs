@@ -49,7 +49,7 @@ situations! {
 fn member_counts_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
     let start = format!("etcdctl member {verb}");
     let answers = run.seen().into_iter().flat_map(|observation| observation.answers.iter());
-    let matching = answers.filter(move |(command, _)| command.starts_with(&start));
+    let matching = answers.filter(move |(command, _)| command.sent.starts_with(&start));
     matching.filter_map(|(_, answer)| Some(answer.as_ref().ok()?.matches("etcd-").count()))
 }
 

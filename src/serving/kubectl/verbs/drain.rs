@@ -64,7 +64,10 @@ fn run(cx: &mut Context<'_>) -> Result {
                 return Ok(Some((errors.clone(), failed.clone())));
             };
             match drain_node(cx, &node.name).catch_failure()? {
-                Ok(()) => cx.println(format!("node/{} drained{suffix}", node.name))?,
+                Ok(()) => {
+                    cx.add_drained_node(&node.name);
+                    cx.println(format!("node/{} drained{suffix}", node.name))?;
+                }
                 Err(error) => {
                     let name = quote(&node.name);
                     cx.eprintln(format!(

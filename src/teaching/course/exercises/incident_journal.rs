@@ -331,7 +331,7 @@ pub(crate) fn describe_failed_commands(run: &Run, start: SimTime, lang: Lang) ->
         };
         Some(
             GradingMessage::CommandFails
-                .fill(lang, &[("command", command.as_str()), ("why", error.as_str())]),
+                .fill(lang, &[("command", command.to_string().as_str()), ("why", error.as_str())]),
         )
     });
     failed.collect()

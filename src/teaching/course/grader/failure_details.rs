@@ -7,6 +7,7 @@ use crate::simulation_texts::{Key as _, Lang};
 
 use crate::exercises::exercise_files::load_starter_plan;
 use crate::exercises::exercise_schema::Exercise;
+use crate::wire::recorded_command::{CommandTool, CommandVerb};
 
 crate::texts! {
     pub enum FailureDetail {
@@ -38,11 +39,9 @@ fn find_refusal<'r>(
     };
     let refused = observation.command_runs().into_iter().filter_map(|command| {
         let Some((id, Err(output))) = command.answer else { return None };
-        (command.line.starts_with("kubectl apply") && is_of_learner(&command)).then_some((
-            id,
-            output,
-            command.start,
-        ))
+        let is_apply = command.command.tool == CommandTool::Kubectl
+            && command.command.verb == CommandVerb::Apply;
+        (is_apply && is_of_learner(&command)).then_some((id, output, command.start))
     });
 
     let (_, output, start) = refused.min_by_key(|(id, ..)| *id)?;

@@ -30,6 +30,7 @@ use crate::exercises::exercise_schema::{Exercise, ScenarioPart};
 use crate::exercises::learner_answers::{self, LearnerAnswers};
 use crate::review::find_own_outage;
 use crate::solution_rules::remarks::find_remarks;
+use crate::wire::recorded_command::CommandVerb;
 
 /// The learner's parsed file.
 #[derive(Clone, Debug)]
@@ -447,8 +448,9 @@ fn describe_command_result(
     let Predicate::Answer(spec) = &window.that else { return None };
     let mut answers = run.seen()?.answers.iter();
     let (command, outcome) = answers.rfind(|(command, _)| {
-        command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
+        command.verb == CommandVerb::Exec && command.sent.starts_with(spec.to.as_str())
     })?;
+    let command = &command.sent;
     Some(match outcome {
         Ok(output) if !output.trim().is_empty() => {
             CheckObservation::of_output(command, output, lang)

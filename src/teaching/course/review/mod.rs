@@ -11,6 +11,7 @@ mod outage;
 mod report;
 mod work;
 
+use crate::api::Kind;
 use crate::assets::ron_loader::render_load_errors;
 use crate::exercises::exercise_files::load_graded_files;
 use crate::exercises::exercise_revision::workspace_path;
@@ -30,6 +31,7 @@ use crate::simulation_texts::Key as _;
 use crate::solution_rules::object_fields::ObjectFields;
 use crate::solution_rules::remarks::find_refused_workloads;
 use crate::solution_rules::void_safeguards::find_void_safeguards;
+use crate::wire::recorded_command::{CommandTool, CommandVerb, RecordedCommand};
 
 pub use applied_changes::whole_commands;
 use commands::{Journal, JournalCommand};
@@ -182,8 +184,10 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
         run_checks_and_rules(exercise, plan, Some(FIRST_SEED), Detail::Explained, exercise.lang)?;
     let observation = inputs.as_ref().and_then(|inputs| inputs.run.seen());
     let answers = observation.into_iter().flat_map(|observation| observation.answers.iter());
-    let is_about_pod = |command: &str| {
-        ["/pods/", " pod ", " pods ", " po ", " pod/"].iter().any(|word| command.contains(word))
+    let is_about_pod = |command: &RecordedCommand| {
+        // The exercise's own `kubectl exec` steps test the repair, and fail without it.
+        let is_test = command.tool == CommandTool::Kubectl && command.verb == CommandVerb::Exec;
+        !is_test && command.verb != CommandVerb::Create && command.has_target_of_kind(Kind::Pod)
     };
     let missed = answers.filter(|(command, outcome)| outcome.is_err() && is_about_pod(command));
     let rejected = lines.iter().filter(|line| exercise.is_own_change(line)).filter_map(|line| {

@@ -37,7 +37,7 @@ impl<'s> SystemObjectFilter<'s> {
     pub(super) fn new(cx: &'s ViewContext<'s>) -> Self {
         let targets = cx.seen.facts.iter().filter_map(|(_, fact)| match &fact.what {
             FactKind::Noted(Note::Fault { target, .. }) => Some(target.as_str()),
-            FactKind::Noted(Note::Kubectl { command, .. }) => Some(command.as_str()),
+            FactKind::Noted(Note::Kubectl { command, .. }) => Some(command.sent.as_str()),
             FactKind::Noted(_) | FactKind::Changed(_) => None,
         });
         let system = well_known_constants::NS_KUBE_SYSTEM;

@@ -7,6 +7,7 @@ use crate::cluster::ElectionGroup;
 use crate::kernel::{NoteRecord, SimTime, Slot, Span};
 use crate::observe::{FactId, FactKind};
 use crate::simulation_texts::waits::{ChainText, WaitText};
+use crate::wire::etcd::EtcdRequest;
 use crate::wire::etcd::member_number;
 use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, VoteRefusal};
 use crate::wire::setting_values::parse_range;
@@ -115,7 +116,7 @@ impl Explainer<'_> {
     pub(crate) fn transfer_request(&self, effect: FactId) -> Option<FactId> {
         let request = self.latest_note(effect, |note| {
             matches!(note, Note::Fault { name: "stop_member", .. })
-                || matches!(note, Note::Kubectl { command, outcome: None } if command.contains("move-leader"))
+                || matches!(note, Note::Kubectl { command, outcome: None } if matches!(command.etcd_request(), Some(EtcdRequest::MoveLeader(_))))
         })?;
         let delay = self.time_of(effect).since(self.time_of(request));
         (delay <= MAX_UNEXPLAINED_DELAY).then_some(request)

@@ -4,6 +4,7 @@ use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::runner::{DrainStatus, unfinished_drains};
 use crate::simulation_texts::diagnosis::NodeDiagnosis;
 use crate::wire::Note;
+use crate::wire::recorded_command::CommandVerb;
 
 use super::explainer::format_selector;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, name};
@@ -14,7 +15,7 @@ impl Explainer<'_> {
         let command = |is_finished: bool| {
             self.latest_note(self.end(), |note| {
                 matches!(note, Note::Kubectl { command, outcome } if outcome.is_some() == is_finished
-                    && command.starts_with("kubectl drain") && command.split(' ').any(|word| word == node))
+                    && command.verb == CommandVerb::Drain && command.names(Kind::Node, node))
             })
         };
         let (start, end) = (command(false)?, command(true)?);
@@ -37,11 +38,29 @@ impl Explainer<'_> {
         Some(self.remark(NodeDiagnosis::Drained, args))
     }
 
+    /// Whether a `kubectl drain` is running, or a client is still retrying a refused eviction.
+    fn is_draining(&self) -> bool {
+        let observation = self.observation;
+        if observation
+            .pending_commands()
+            .iter()
+            .any(|(_, command)| command.verb == CommandVerb::Drain)
+        {
+            return true;
+        }
+        observation.answers.iter().zip(observation.answer_times()).any(
+            |((command, outcome), at)| {
+                command.verb == CommandVerb::Evict
+                    && outcome.is_err()
+                    && command.continues_after(self.run.now().since(at))
+            },
+        )
+    }
+
     /// Reports the unfinished drains of the node `only`. Without a node, reports those of all nodes, but only
     /// while a `kubectl drain` is running.
     pub(super) fn drain_problems(&self, only: Option<&Str>) -> Vec<Finding> {
-        let mut commands = self.observation.pending_commands().iter();
-        if only.is_none() && !commands.any(|(_, command)| command.starts_with("kubectl drain")) {
+        if only.is_none() && !self.is_draining() {
             return Vec::new();
         }
         let drains = unfinished_drains(self.observation).into_iter();
@@ -77,10 +96,11 @@ impl Explainer<'_> {
             .get::<PodDisruptionBudget>(&pod.metadata.namespace, budget)
             .filter(|budget| budget.selects(pod))?;
         let key = pod.metadata.key();
-        let refusal = self.latest_note(
-            self.end(),
-            |note| matches!(note, Note::EvictionRefused { pod, .. } if *pod == key),
-        )?;
+        let refusal = self.latest_note(self.end(), |note| {
+            matches!(note, Note::EvictionRefused { pod, .. } if *pod == key)
+                || matches!(note, Note::Kubectl { command, outcome: Some(Err(_)) }
+                    if command.evicted_pod().as_ref() == Some(&key))
+        })?;
         let finding =
             self.problem(NodeDiagnosis::EvictionRefused, &[("pod", &name(Kind::Pod, &key))]);
         Some(finding.caused_by(Some(refusal)).because([self.exhausted_budget(budget)]))

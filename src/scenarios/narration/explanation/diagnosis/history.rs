@@ -3,11 +3,12 @@
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::SimTime;
-use crate::observe::{FactId, RecordedCommand};
+use crate::observe::FactId;
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
 use crate::simulation_texts::earlier_problems::EarlierText;
 use crate::story::translate_status;
 use crate::verdict::{with_order_hint, without_repeats};
+use crate::wire::recorded_command::CommandTool;
 use crate::wire::{FaultEffect, Note};
 
 use super::containers::quote;
@@ -108,7 +109,7 @@ impl Explainer<'_> {
         let error = without_repeats(error, "\n");
         let args: Args<'_> = &[
             ("at", &self.time(self.time_of(id))),
-            ("command", &RecordedCommand::parse(command).shown()),
+            ("command", command.shown()),
             ("message", &with_order_hint(&error.trim().replace('\n', " "), self.run, self.lang)),
         ];
         (edit < Some(id)).then(|| self.remark(ObjectDiagnosis::Refused, args))
@@ -123,12 +124,12 @@ impl Explainer<'_> {
         }
         let Note::Kubectl { command, outcome: Some(Err(error)) } = note else { return None };
         // A `request` step replays a client request, and conflicts are normal for clients.
-        if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
+        if command.tool == CommandTool::ApiRequest {
             return None;
         }
         let message = without_repeats(error, "\n");
         let args: Args<'_> = &[
-            ("command", &quote(RecordedCommand::parse(command).shown())),
+            ("command", &quote(command.shown())),
             (
                 "message",
                 &with_order_hint(

@@ -10,6 +10,7 @@ use crate::explanation::{WaitKind, flatten, top_level_owner};
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::number_format::format_count;
 use crate::observe::FactId;
+use crate::wire::recorded_command::CommandVerb;
 use crate::wire::{FaultEffect, Note};
 
 use super::reason::{Reason, ReasonKey, WeightedReason, heaviest, root_text, wording};
@@ -274,9 +275,6 @@ impl Episode {
         let objects = parts.into_iter().filter_map(|(_, part)| part.object.clone());
         let names: Vec<Str> =
             objects.map(|object| top_level_owner(explainer.run, object).1.name).collect();
-        let names_an_object = |command: &str| {
-            command.split([' ', '/']).any(|word| names.iter().any(|name| name == word))
-        };
         let from = self.since().max(self.until().saturating_sub(RECOVERY)) + Span::secs(1);
         // A client's last loss may precede the repair by the time between two requests.
         let period = from..=self.until() + self.client().map_or(Span::ZERO, |_| Span::secs(1));
@@ -285,10 +283,9 @@ impl Episode {
             let at = explainer.time_of(*id);
             let is_at_end = ends.iter().any(|end| at <= *end && end.since(at) <= REACTION_TIME);
             let is_repair = if let Note::Kubectl { outcome: None, command } = note {
-                let is_read = ["kubectl get ", "kubectl describe ", "kubectl logs "]
-                    .iter()
-                    .any(|verb| command.starts_with(verb));
-                !is_read && (names_an_object(command) || is_at_end && !is_fault)
+                let is_read = matches!(command.verb, CommandVerb::Read { .. });
+                let names_an_object = command.target_names().any(|name| names.contains(name));
+                !is_read && (names_an_object || is_at_end && !is_fault)
             } else {
                 matches!(note, Note::Fault { effect: FaultEffect::Mends | FaultEffect::Heals, .. })
                     && (is_fault || is_at_end)

@@ -282,8 +282,7 @@ fn refused_command(explainer: &Explainer<'_>, id: FactId, target: &Target<'_>) -
     let finding = explainer.failed_command(id)?;
     let is_concerned = match (target.find(explainer.run)?, explainer.note(id)?) {
         (Subject::Object(kind, key), Note::Kubectl { command, .. }) => {
-            let words: Vec<&str> = command.split([' ', '/']).collect();
-            words.windows(2).any(|pair| pair[0].parse().ok() == Some(kind) && key.name == pair[1])
+            command.names(kind, &key.name)
         }
         (subject, _) => subject == Subject::Cluster,
     };

@@ -5,6 +5,7 @@ use crate::kernel::SimTime;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::steps::Action;
 use crate::verdict::Untested;
+use crate::wire::etcd::{EtcdRequest, RequestOp};
 
 use super::messages;
 use super::object_history::ObjectHistory;
@@ -26,8 +27,8 @@ fn describe_predicate(
         return Some(messages::NO_READY_POD.with(&[("name", &spec.of)]).at(spec.of.span));
     }
     if let Predicate::Linearizable(spec) = leaf {
-        let commands = history.commands().filter(|command| command.starts_with("etcdctl "));
-        let keys = commands.flat_map(|command| command.split(' ').skip(2));
+        let keys =
+            history.commands().filter_map(|command| command.etcd_request()).flat_map(keys_of);
         let found = messages::NO_READ.unless_known(&spec.key, keys);
         return found
             .or_else(|| Some(messages::NO_READ_YET.with(&[("name", &spec.key), ("at", &at)])));
@@ -41,4 +42,24 @@ fn describe_predicate(
     let property = spec.property.as_ref()?;
     let message = if has_load { messages::NO_PROPERTY_SAMPLE } else { messages::NO_LOAD };
     Some(message.with(&[("name", property), ("at", &at)]).at(property.span))
+}
+
+/// The keys that a request reads or writes. Of a range, only the first is listed.
+fn keys_of(request: &EtcdRequest) -> Vec<&str> {
+    if let EtcdRequest::Range(read) = request {
+        return vec![read.range.key.as_str()];
+    } else if let EtcdRequest::Put(put) = request {
+        return vec![put.key.as_str()];
+    } else if let EtcdRequest::DeleteRange(delete) = request {
+        return vec![delete.range.key.as_str()];
+    }
+    let EtcdRequest::Txn(txn) = request else { return Vec::new() };
+    let operations = txn.success.iter().chain(&txn.failure).filter_map(|op| match op {
+        RequestOp::Range(read) => Some(&read.range.key),
+        RequestOp::Put(put) => Some(&put.key),
+        RequestOp::DeleteRange(delete) => Some(&delete.range.key),
+        RequestOp::Txn(_) => None,
+    });
+    let compared = txn.compare.iter().map(|compare| &compare.range.key);
+    compared.chain(operations).map(|key| key.as_str()).collect()
 }

@@ -12,6 +12,7 @@ use crate::run::Run;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Action;
+use crate::wire::recorded_command::RecordedCommand;
 
 pub(super) struct ObjectHistory<'r> {
     pub(super) run: &'r Run,
@@ -151,11 +152,11 @@ impl<'r> ObjectHistory<'r> {
         Some(ObjectRef { kind: target.kind, namespace, name })
     }
 
-    /// The command lines that were started.
-    pub(super) fn commands(&self) -> impl Iterator<Item = &str> {
+    /// The commands that were started.
+    pub(super) fn commands(&self) -> impl Iterator<Item = &RecordedCommand> {
         let pending =
-            self.observation.pending_commands().iter().map(|(_, command)| command.as_str());
-        self.observation.answers.iter().map(|(command, _)| command.as_str()).chain(pending)
+            self.observation.pending_commands().iter().map(|(_, command)| command.as_ref());
+        self.observation.answers.iter().map(|(command, _)| command.as_ref()).chain(pending)
     }
 
     /// The planned and the interactive steps.

@@ -25,6 +25,7 @@ use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::verdict::Untested;
 use crate::verdict::expectation_subject::referenced_object;
+use crate::wire::recorded_command::CommandVerb;
 
 use super::object_history::{ObjectHistory, is_typo};
 use super::{find_unknown_permission, impossible_values, known_names, messages};
@@ -337,8 +338,10 @@ impl PredicateInputs<'_> {
     fn check_taint(&self, key: &str) -> Option<Untested> {
         let nodes = self.history.of_kind(Kind::Node).filter_map(Node::of);
         let set = nodes.flat_map(|node| node.spec.taints.iter()).map(|taint| taint.key.as_str());
-        let commands = self.history.commands().filter(|command| command.contains(" taint "));
-        let attempted = commands.flat_map(|command| command.split([' ', '=', ':']));
+        let attempted = self.history.commands().filter_map(|command| {
+            if let CommandVerb::Taint { keys } = &command.verb { Some(keys) } else { None }
+        });
+        let attempted = attempted.flatten().map(|key| key.as_str());
         messages::UNKNOWN_TAINT
             .unless_known(key, known_names::TAINTS.split(' ').chain(set).chain(attempted))
     }
@@ -409,12 +412,13 @@ impl PredicateInputs<'_> {
     }
 
     fn check_command(&self, prefix: &str) -> Option<Untested> {
-        if self.history.commands().any(|command| names_command(prefix, command)) {
+        if self.history.commands().any(|command| names_command(prefix, &command.sent)) {
             return None;
         }
         let spaces = prefix.matches(' ').count();
         let beginnings = self.history.commands().map(|command| {
-            command.match_indices(' ').nth(spaces).map_or(command, |(end, _)| &command[..end])
+            let line = command.sent.as_str();
+            line.match_indices(' ').nth(spaces).map_or(line, |(end, _)| &line[..end])
         });
         messages::NO_COMMAND.unless_known(prefix, beginnings)
     }

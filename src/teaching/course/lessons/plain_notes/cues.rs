@@ -4,9 +4,10 @@ use crate::api::well_known_constants::{NS_KUBE_SYSTEM, READY};
 use crate::api::{ConditionStatus, EndpointSlice, Kind, Node, Object};
 use crate::kernel::{KernelNote, OrderedSet, SimTime, Slot, StableSort as _};
 use crate::narration::story::load_rise_times;
-use crate::observe::{Fact, FactKind, ObjectChange, Observation, RecordedCommand};
+use crate::observe::{Fact, FactKind, ObjectChange, Observation};
 use crate::runner::Run;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::recorded_command::CommandVerb;
 use crate::wire::{FaultEffect, Note};
 
 use super::subjects::Subject;
@@ -99,17 +100,10 @@ fn disturbs_cluster(fact: &Fact) -> bool {
         return !is_harmless && *effect != FaultEffect::Fails;
     }
     let Note::Kubectl { command, outcome: None } = note else { return false };
-    let command = RecordedCommand::parse(command);
-    let removals = ["kubectl delete ", "kubectl drain ", "DELETE /"];
-    is_scale_command(command.sent)
-        || command.is_eviction()
-        || removals.iter().any(|start| command.sent.starts_with(start))
-}
-
-/// A scenario records the command line, and the prompt records the request to the `scale` subresource.
-fn is_scale_command(sent: &str) -> bool {
-    let path = sent.split('?').next().unwrap_or(sent);
-    sent.starts_with("kubectl scale ") || path.ends_with("/scale") && !sent.starts_with("GET ")
+    matches!(
+        command.verb,
+        CommandVerb::Delete { .. } | CommandVerb::Drain | CommandVerb::Evict | CommandVerb::Scale
+    )
 }
 
 /// The leaders at the fact that is being read, which tell a leader's crash from a follower's.
@@ -150,12 +144,9 @@ impl Leaders {
             Note::Leading { lease, leads: true, .. } if lease.as_str() == "kube-scheduler" => {
                 self.scheduler.replace(actor).map(|_| Cue::SchedulerChanged)
             }
-            Note::Kubectl { command, outcome: None } => {
-                let sent = RecordedCommand::parse(command).sent;
-                let is_deployment =
-                    sent.starts_with("kubectl scale deployment ") || sent.contains("/deployments/");
-                (is_scale_command(sent) && is_deployment).then_some(Cue::DeploymentScaled)
-            }
+            Note::Kubectl { command, outcome: None } => (command.verb == CommandVerb::Scale
+                && command.has_target_of_kind(Kind::Deployment))
+            .then_some(Cue::DeploymentScaled),
             _ => None,
         }
     }

@@ -10,11 +10,13 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{KernelNote, OrderedMap, Slot, Span};
 use crate::narration::fact_sentence::format_fact;
-use crate::observe::{Fact, FactId, FactKind, RecordedCommand, describe_fact, is_system_pod};
+use crate::observe::{Fact, FactId, FactKind, describe_fact, is_system_pod};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::DisruptionText;
 use crate::wire::Note;
+use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 
 use super::last_step_sentence::capitalize_sentence;
 use super::missing_pods::workloads_with_replica_counts;
@@ -60,7 +62,7 @@ fn describe_pod(cx: &ViewContext<'_>, id: FactId, pod: &Pod, reason: &str) -> Op
     let node = &pod.spec.node_name;
     let key = match (reason, pod.status.reason.as_str()) {
         ("PreemptionByScheduler", _) => DisruptionText::Preempted,
-        ("EvictionByEvictionAPI", _) if is_drained(cx, id, node) => DisruptionText::Drained,
+        ("EvictionByEvictionAPI", _) if is_drained(cx, id, pod) => DisruptionText::Drained,
         ("EvictionByEvictionAPI" | TAINT_EVICTION, _) => DisruptionText::Evicted,
         ("TerminationByKubelet", "Evicted") => DisruptionText::KubeletEvicted,
         ("TerminationByKubelet", "Terminated") => DisruptionText::ShutDown,
@@ -73,20 +75,21 @@ fn describe_pod(cx: &ViewContext<'_>, id: FactId, pod: &Pod, reason: &str) -> Op
 fn commands_before<'s>(
     cx: &ViewContext<'s>,
     id: FactId,
-) -> impl Iterator<Item = &'s str> + use<'s> {
+) -> impl Iterator<Item = &'s RecordedCommand> + use<'s> {
     facts_before(cx, id).filter_map(|(_, fact)| match &fact.what {
-        FactKind::Noted(Note::Kubectl { command, outcome: None }) => {
-            Some(RecordedCommand::parse(command).shown())
-        }
+        FactKind::Noted(Note::Kubectl { command, outcome: None }) => Some(command.as_ref()),
         FactKind::Noted(_) | FactKind::Changed(_) => None,
     })
 }
 
-/// Whether a drain of the node had begun at the fact, and the node was still cordoned.
-fn is_drained(cx: &ViewContext<'_>, id: FactId, node: &str) -> bool {
+/// Whether a drain of the pod's node had begun at the fact, and the node was still cordoned. The prompt and real
+/// clients are recorded as requests, so their drain is seen by its eviction.
+fn is_drained(cx: &ViewContext<'_>, id: FactId, pod: &Pod) -> bool {
+    let node = pod.spec.node_name.as_str();
     let object = object_at(cx, Kind::Node, &ObjectKey::new("", node), id);
-    let is_drain = |command: &str| {
-        ["drain", node].iter().all(|wanted| command.split([' ', '/']).any(|word| word == *wanted))
+    let is_drain = |command: &RecordedCommand| {
+        command.verb == CommandVerb::Drain && command.names(Kind::Node, node)
+            || command.evicted_pod() == Some(pod.metadata.key())
     };
     object.and_then(|object| object.as_kind::<Node>()).is_some_and(|node| node.spec.unschedulable)
         && commands_before(cx, id).any(is_drain)
@@ -95,8 +98,10 @@ fn is_drained(cx: &ViewContext<'_>, id: FactId, node: &str) -> bool {
 /// Whether etcd's membership may differ from the plan's. The facts do not say who votes then.
 fn has_changed_members(cx: &ViewContext<'_>, id: FactId) -> bool {
     commands_before(cx, id).any(|command| {
-        command.starts_with("etcdctl")
-            && (command.contains("member add") || command.contains("member remove"))
+        matches!(
+            command.etcd_request(),
+            Some(EtcdRequest::Member(MemberChange::Add { .. } | MemberChange::Remove(_)))
+        )
     })
 }
 

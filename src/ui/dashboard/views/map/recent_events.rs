@@ -13,12 +13,13 @@ use crate::narration::client_names::client_name;
 use crate::narration::explanation::waits_before;
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::number_format;
-use crate::observe::{Fact, FactFields, FactId, FactKind, RecordedCommand, describe_fact};
+use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::ui_texts::dashboard::views::cluster_picture::{DisruptionText, PictureLogText};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
+use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 
 use super::disruptions::describe_disruption;
 use super::past_state::{end_of_facts, facts_before, object_at, workload_name};
@@ -126,11 +127,11 @@ fn describe_event(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<Strin
     })
 }
 
-fn started_command(fact: &Fact) -> Option<RecordedCommand<'_>> {
+fn started_command(fact: &Fact) -> Option<&RecordedCommand> {
     let FactKind::Noted(Note::Kubectl { command, outcome: None }) = &fact.what else {
         return None;
     };
-    Some(RecordedCommand::parse(command))
+    Some(command)
 }
 
 /// Whether a fact is a further request of the typed command that sent the previous one.
@@ -240,7 +241,9 @@ fn format_event_line(
             let reason = field("error")
                 .split_once(" is forbidden: ")
                 .map_or(field("error"), |parts| parts.1);
-            let key = if RecordedCommand::parse(field("command")).is_eviction() {
+            let is_eviction = matches!(&fact.what,
+                FactKind::Noted(Note::Kubectl { command, .. }) if command.verb == CommandVerb::Evict);
+            let key = if is_eviction {
                 DisruptionText::EvictionRefused.pair()
             } else {
                 PictureLogText::Failed.pair()
