@@ -169,10 +169,7 @@ fn a_single_command_reads_its_file_from_the_current_folder_first() {
     assert_exit_code(&root, "learn 05-x -- get ns", 0);
     let exercise = root.join("alistirmalar/05-x-geri-gelen-pod");
     let (mine, below) = (subfolder(&exercise, "mine"), subfolder(&exercise, "mine/below"));
-    let beside = subfolder(&root, "alistirmalar/beside");
-    for (folder, name) in
-        [(&root, "root"), (&exercise, "exercise"), (&mine, "mine"), (&beside, "beside")]
-    {
+    for (folder, name) in [(&root, "root"), (&exercise, "exercise"), (&mine, "mine")] {
         let manifest = format!("{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}}}");
         std::fs::write(folder.join("fix.yaml"), manifest).unwrap();
     }
@@ -182,7 +179,6 @@ fn a_single_command_reads_its_file_from_the_current_folder_first() {
         (&mine, ".", "mine"),
         (&mine, "../fix.yaml", "exercise"),
         (&below, "../fix.yaml", "mine"),
-        (&beside, "fix.yaml", "beside"),
         (&root.join("alistirmalar"), "fix.yaml", "exercise"),
         (&exercise, "../../fix.yaml", "root"),
         (&exercise, "fix.yaml", "exercise"),

@@ -30,6 +30,7 @@ mod learn;
 #[path = "../common/links.rs"]
 mod links;
 mod manifest_exercises;
+mod one_mark;
 mod own_notes;
 mod own_numbers;
 mod practice;

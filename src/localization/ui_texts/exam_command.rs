@@ -136,6 +136,18 @@ crate::texts! {
             tr: "{file} zaten var ve bu komutun yazdığı türde bir dosya değil; üzerine yazılmaz, başka bir ad verin",
             en: "{file} exists and is not the kind of file that this command writes, so it is not overwritten; give another name",
         },
+        OutIsWorkbook {
+            tr: "{file} bir çalışma kitabı adı, ancak Prova düz metin yazar; tablo için .csv ile biten bir ad verin, Excel onu da açar",
+            en: "{file} is the name of a workbook, but Prova writes plain text; for a table, give a name that ends in .csv, which Excel opens too",
+        },
+        FileIsLink {
+            tr: "{file} bir bağlantı ve notlandırmada bağlantılar izlenmez; yerine dosyanın kendisini koyun",
+            en: "{file} is a link, which grading does not follow; put the file itself in its place",
+        },
+        CopyNotUsed {
+            tr: "uyarı: {file} dosyasında bu sınavın burada olmayan bir çalışması var. Bu klasörde çalışmaya siz başlamadığınız için o dosya kullanılmıyor; oradan sürdürmek için sınavı boş bir klasörde açın",
+            en: "warning: {file} has other work on this exam. It is not used, because you did not begin the work in this folder; to continue from it, open the exam in an empty folder",
+        },
         OutIsSpecial {
             tr: "{file} bir bağlantı, klasör ya da aygıt; üzerine yazılmaz, normal bir dosyanın adını verin",
             en: "{file} is a link, a folder or a device, so it is not overwritten; give the name of a regular file",

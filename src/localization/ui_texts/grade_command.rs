@@ -120,7 +120,22 @@ crate::texts! {
             tr: "öğrencinin programını çalıştırmak için --run-programs ekleyin",
             en: "add --run-programs to run the student's program",
         },
-        OutsideLink { tr: "öğrencinin klasörünün dışını gösterebilecek bir bağlantı var; izlenmedi", en: "a link may lead out of the student's folder, and was not followed" },
+        OutsideLink {
+            tr: "klasörün dışını gösterebilecek bir bağlantı var; izlenmedi. Bağlantının yerine dosyanın kendisini koyun",
+            en: "a link may lead out of the folder, and was not followed; put the file itself in its place",
+        },
+        OutsideExercise {
+            tr: "yalnızca {folder} içindeki gizli olmayan dosyalar notlandırılır; dosyayı o klasöre koyun",
+            en: "only the files in {folder} that are not hidden count for the mark; put the file there",
+        },
+        UnknownExercise {
+            tr: "bu alıştırma tanınmadığı için notlandırılmadı; kendi kursunuzdaysa kursun klasörünü `--course` ile verin",
+            en: "not graded, because this exercise is unknown; if it is from your own course, give the course's folder with `--course`",
+        },
+        LaterCopyPasses {
+            tr: "{graded} geçmiyor, ancak daha yeni olabilecek {later} kopyası geçiyor; hangisinin sayılacağına karar verin, ötekini kaldırıp yeniden notlandırın",
+            en: "{graded} does not pass, but the copy {later}, which may be later, does; decide which one counts, remove the other, and grade again",
+        },
         HtmlHelp { tr: "notları ve her onarımın değerlendirmesini tek bir HTML dosyasına da yazar", en: "Also write the marks and a review of each repair to one HTML file" },
         ReportTitle { tr: "Sınıf raporu", en: "Class report" },
         FailedCauses { tr: "En çok zorlanılan arızalar", en: "The causes that the class failed most" },

@@ -1,7 +1,7 @@
 //! Finds the workspace: the folder that contains `alistirmalar` and `.prova`.
 //!
-//! It is the current folder, unless that lies at or below a workspace's `alistirmalar`. Other subfolders of a
-//! workspace do not count, so that exercises in the home directory do not capture every folder below it.
+//! It is the current folder, unless that is a workspace's `alistirmalar` or lies within an exercise's folder there.
+//! No other subfolder counts, because it may hold a student's hand-in or another course.
 //! The process never changes its directory, because file arguments stay relative to the current folder.
 
 use std::path::{Path, PathBuf};
@@ -9,7 +9,8 @@ use std::sync::OnceLock;
 
 use crate::cli::windows_support::display_path;
 use crate::course::embedded_assets::{WORKSPACE_DIR, exercise_ids};
-use crate::course::exercise_revision::TASK_FILE;
+use crate::course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE};
+use crate::course::practice::Request;
 
 /// The folder for progress, sessions and key bindings.
 pub(crate) const STATE_DIR: &str = ".prova";
@@ -47,9 +48,33 @@ fn find_workspace(current: &Path) -> WorkspaceLocation {
         if current.join(WORKSPACE_DIR).is_dir() {
             return WorkspaceLocation::Nested { outer: root.to_owned() };
         }
-        return WorkspaceLocation::Above { root: root.to_owned(), levels: depth + 1 };
+        let child = current.strip_prefix(folder).ok().and_then(|path| path.iter().next());
+        if child.is_none_or(|name| is_exercise(&folder.join(name))) {
+            return WorkspaceLocation::Above { root: root.to_owned(), levels: depth + 1 };
+        }
+        break;
     }
     WorkspaceLocation::Here
+}
+
+/// Whether a folder in `alistirmalar` is that of an exercise, a practice incident or an exam's part.
+fn is_exercise(folder: &Path) -> bool {
+    let name = folder.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    if exercise_ids().iter().any(|id| id.eq_ignore_ascii_case(&name)) {
+        return true;
+    }
+    Request::from_id(&name).is_some()
+        || may_be_of_another_course(&name) && folder.join(FINGERPRINT_FILE).is_file()
+}
+
+/// Whether a folder's name could be the ID of an exercise of a course that is not loaded. A renamed copy of a
+/// known exercise or of a generated incident keeps a part of its ID, or has a name such as `ID (2)`.
+pub(crate) fn may_be_of_another_course(name: &str) -> bool {
+    name.starts_with(char::is_alphanumeric)
+        && name.chars().all(|ch| ch.is_alphanumeric() || "-_".contains(ch))
+        && !name.match_indices(['-', '_']).any(|(end, _)| Request::from_id(&name[..end]).is_some())
+        && Request::from_id(name).is_none()
+        && !exercise_ids().iter().any(|id| name.contains(id))
 }
 
 /// Whether `folder` is the `alistirmalar` of a workspace in `root`. The name alone is not enough, because it is

@@ -5,7 +5,7 @@ mod class_folder;
 mod copied_journals;
 mod exam_files;
 mod exams;
-mod exercise_folders;
+pub(super) mod exercise_folders;
 mod exercises;
 mod grading_process;
 mod html_report;
@@ -160,9 +160,10 @@ fn grade_exercises(
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
     }
-    let ids =
+    let Selection { known, unknown } =
         select_exercises(&shared_options::string_values(matches, "exercises"), &found, screen)?;
-    let exercises = ids.iter().map(|id| learn_subcommands::load_exercise(id, screen));
+    let ids = [known.as_slice(), unknown.as_slice()].concat();
+    let exercises = known.iter().map(|id| learn_subcommands::load_exercise(id, screen));
     let exercises = exercises.collect::<Result<Vec<_>, CliExit>>()?;
     let class = shared_options::string_value(matches, "class")
         .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR));
@@ -175,11 +176,13 @@ fn grade_exercises(
         wants_reviews,
         lang,
     };
-    let progress = progress_bar(found.students.len() * ids.len(), screen);
+    let progress = progress_bar(found.students.len() * known.len(), screen);
     let mut rows = Vec::new();
     for (name, student) in &found.students {
         let grader = StudentGrader { submissions, student, grader: &grader };
-        rows.push(grader.grade(name, &exercises, &|| progress.inc(1)));
+        let mut row = grader.grade(name, &exercises, &|| progress.inc(1));
+        row.grades.extend(unknown.iter().map(|id| grader.unknown_exercise(id)));
+        rows.push(row);
     }
     progress.finish_and_clear();
     for (column, exercise) in exercises.iter().enumerate() {
@@ -331,25 +334,37 @@ fn write_grades(
     Ok(CliExit::Success)
 }
 
+/// The IDs of the table's exercises.
+struct Selection<'s> {
+    known: Vec<&'s str>,
+    /// The exercises that students have handed in, of a course that is not loaded.
+    unknown: Vec<&'s str>,
+}
+
 /// Returns the exercises that match the given prefixes. If no prefixes are given, returns every exercise that
 /// at least one student has started.
-fn select_exercises(
+fn select_exercises<'s>(
     prefixes: &[String],
-    class: &Class<'_>,
+    class: &Class<'s>,
     screen: &mut CliScreen,
-) -> Result<Vec<&'static str>, CliExit> {
-    let mut ids = embedded_assets::exercise_ids();
-    if let Some(prefix) =
-        prefixes.iter().find(|prefix| !ids.iter().any(|id| id.starts_with(*prefix)))
-    {
-        let text = GradeCommandText::NoExercise.fill(screen.lang, &[("prefix", prefix)]);
-        return Err(report_error(&text, CliExit::Usage, screen));
+) -> Result<Selection<'s>, CliExit> {
+    let handed_in: OrderedSet<&str> =
+        class.students.values().flat_map(|student| student.folders.keys().copied()).collect();
+    let mut known: Vec<&str> = embedded_assets::exercise_ids();
+    let mut unknown = Vec::from_iter(handed_in.iter().copied().filter(|id| !known.contains(id)));
+    for prefix in prefixes {
+        if !known.iter().chain(&unknown).any(|id| id.starts_with(prefix)) {
+            let text = GradeCommandText::NoExercise.fill(screen.lang, &[("prefix", prefix)]);
+            return Err(report_error(&text, CliExit::Usage, screen));
+        }
     }
-    ids.retain(|id| match prefixes {
-        [] => class.students.values().any(|student| student.folders.contains_key(id)),
+    let is_selected = |id: &&str| match prefixes {
+        [] => handed_in.contains(id),
         _ => prefixes.iter().any(|prefix| id.starts_with(prefix)),
-    });
-    Ok(ids)
+    };
+    known.retain(is_selected);
+    unknown.retain(is_selected);
+    Ok(Selection { known, unknown })
 }
 
 fn progress_bar(steps: usize, screen: &CliScreen) -> ProgressBar {

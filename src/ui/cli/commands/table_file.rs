@@ -17,6 +17,7 @@ use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::exam::class_list::{STUDENT_COLUMNS, folded_words, split_rows};
+use super::grade::exercise_folders::has_form_of_id;
 use super::grade::table::escape_csv_cell;
 use crate::cli::clap_command_tree::{flag, option};
 use crate::cli::exit_codes::CliExit;
@@ -121,7 +122,7 @@ impl OutputKind {
                 let endings: [&[&str]; 2] = [&["ungraded", remarks], &["ungraded"]];
                 let ids = endings.iter().find_map(|end| ids.strip_suffix(*end)).unwrap_or(ids);
                 ids.iter()
-                    .all(|id| known.contains(id))
+                    .all(|id| known.contains(id) || has_form_of_id(id))
                     .then_some(OutputKind::Table(Graded::Exercises))
             }
             _ => None,
@@ -161,6 +162,9 @@ pub(super) fn check_target(
     screen: &mut CliScreen,
 ) -> Result<String, CliExit> {
     let metadata = match std::fs::symlink_metadata(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound && has_workbook_name(file) => {
+            return Err(refuse(ExamText::OutIsWorkbook, file, screen));
+        }
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(String::new()),
         result => result.map_err(|error| write_error_mapper(file)(error).report(screen))?,
     };
@@ -191,6 +195,12 @@ pub(super) fn check_target(
         return Err(refuse(ExamText::OutIsOther, file, screen));
     }
     Ok(old.text)
+}
+
+/// Whether a spreadsheet would expect a workbook under this name, and so refuse to open text.
+fn has_workbook_name(file: &str) -> bool {
+    let extension = Path::new(file).extension().unwrap_or_default();
+    ["xlsx", "xlsm", "ods"].iter().any(|known| extension.eq_ignore_ascii_case(known))
 }
 
 fn refuse(reason: ExamText, file: &str, screen: &mut CliScreen) -> CliExit {

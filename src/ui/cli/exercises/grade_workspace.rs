@@ -8,19 +8,18 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::course::embedded_assets::{self, WorkspaceSources};
+use crate::course::embedded_assets::WorkspaceSources;
 use crate::course::exercise_attempt::{MORE_SEEDS, class_seeds, first_seed};
 use crate::course::exercise_revision::{RevisionStatus, workspace_path};
 use crate::course::grading_seeds::{SeedResults, grade_seeds};
 use crate::course::{Exercise, Submission, grade_submission, load_submission, ron_loader};
-use crate::course::{
-    ExerciseState, LearnerProgress, incident_journal, learner_progress, review, shown_solutions,
-};
-use crate::scenario::source::{ReadError, Sources};
+use crate::course::{ExerciseState, LearnerProgress, learner_progress, review, shown_solutions};
+use crate::scenario::source::Sources as _;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
 use crate::ui_texts::{Key as _, Lang};
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learner_workspace::PROGRESS_FILE;
 use crate::cli::exercises::{learn_subcommands, learner_program_runner, started_revision};
 use crate::cli::exit_codes::CliExit;
@@ -30,24 +29,6 @@ use crate::cli::workspace_root::locate;
 
 /// The environment variable that holds the class name.
 pub(crate) const CLASS_ENV_VAR: &str = "PROVA_CLASS";
-
-/// Restricts reads to the directory of one exercise.
-struct ExerciseDirSources {
-    folder: String,
-    journal: Option<String>,
-    disk: InputSources,
-}
-
-impl Sources for ExerciseDirSources {
-    fn read(&self, name: &str) -> Result<String, ReadError> {
-        let name = self
-            .journal
-            .as_deref()
-            .filter(|_| name.ends_with(incident_journal::FILE))
-            .unwrap_or(name);
-        if name.starts_with(&self.folder) { self.disk.read(name) } else { Err(ReadError::NotFound) }
-    }
-}
 
 /// Grades the exercises and prints `prova.grade/1`. Succeeds if all passed.
 ///
@@ -71,7 +52,7 @@ pub(crate) fn grade_exercises(
             && wants_review.unwrap_or_else(|| grade["result"] == "passed" || is_skipped())
         {
             let journal =
-                InputSources::new(screen.lang).read(grade["journal"].as_str().unwrap_or_default());
+                AnswerSources::new(&exercise).read(grade["journal"].as_str().unwrap_or_default());
             if let (Ok(journal), Some(true)) = (&journal, wants_review) {
                 grade["commands"] = review::whole_commands(&exercise, journal);
             }
@@ -124,10 +105,10 @@ fn grade_file(
     class: Option<&str>,
     lang: Lang,
 ) -> Result<Value, String> {
-    let disk = InputSources::new(lang);
-    let files = journal.clone().map_or_else(|| exercise.graded_files(&disk), |file| vec![file]);
+    let disk = AnswerSources::new(exercise).with_journal(journal.clone());
+    let files = journal.map_or_else(|| exercise.graded_files(&disk), |file| vec![file]);
     let encoding_warnings = exercise.encoding_warnings(&files, &disk);
-    let submission = read_submission(exercise, journal, lang);
+    let submission = read_submission(exercise, &disk, lang);
     let revision = started_revision::read_revision(exercise)
         .refine_with_submission(exercise, submission.as_ref().ok());
     let mut grade = match submission {
@@ -139,12 +120,15 @@ fn grade_file(
     if is_ungraded {
         grade = json!({"result": "not-graded", "why": encoding_warnings.join("\n")});
     }
+    if let Some(error) = disk.link_error().filter(|_| grade["result"] != "passed") {
+        grade = json!({"result": "not-graded", "why": error});
+    }
     let revision = if grade["result"] == "missing" { RevisionStatus::Current } else { revision };
     grade["changed"] =
         json!((revision != RevisionStatus::Unknown).then_some(revision != RevisionStatus::Current));
     let reset_hint = VersionCompatibilityMessage::ResetCommand.fill(lang, &[("id", &exercise.id)]);
     let remarks = revision.notice().map(|notice| vec![notice.text(lang), &reset_hint]);
-    let form = exercise.legacy_format_notice(&InputSources::new(lang));
+    let form = exercise.legacy_format_notice(&disk);
     let shown = solution_remark(exercise).map(|remark| remark.text(lang));
     grade["solution_shown"] = json!(shown.is_some());
     let remarks = remarks.into_iter().flatten().chain(form.as_deref()).chain(shown);
@@ -156,7 +140,7 @@ fn grade_file(
 
 /// Returns a remark for the teacher if the learner viewed or pasted the reference solution.
 fn solution_remark(exercise: &Exercise) -> Option<GradeCommandText> {
-    let disk = InputSources::new(exercise.lang);
+    let disk = AnswerSources::new(exercise);
     let progress = read_progress(exercise.lang);
     if Path::new(&locate(&workspace_path(exercise, shown_solutions::MARKER_FILE))).exists()
         || progress.is_some_and(|progress| progress.is_solution_shown(&exercise.id))
@@ -219,23 +203,20 @@ fn seed_remark(text: GradeCommandText, results: &SeedResults, lang: Lang) -> Opt
 /// Errors: if the submission is missing or unreadable, returns the grade to report for it.
 fn read_submission(
     exercise: &Exercise,
-    journal: Option<String>,
+    disk: &AnswerSources,
     lang: Lang,
 ) -> Result<Submission, Value> {
     let invalid = |error: String| json!({"result": "invalid", "why": error});
     let program = exercise.program.as_ref().map(|_| learner_program_runner::source_path(exercise));
     let files = program.map_or_else(|| exercise.watched_files(), |source| vec![source]);
-    if !files.iter().any(|file| Path::new(&locate(file)).exists()) {
+    if files.iter().all(|file| disk.check(file).is_ok() && !Path::new(&locate(file)).exists()) {
         return Err(json!({"result": "missing"}));
     }
     if let Some(part) = &exercise.program {
         learner_program_runner::build_and_run(exercise, part, lang)
             .map_err(|(error, _)| invalid(error))?;
     }
-    let folder = format!("{}/{}/", embedded_assets::WORKSPACE_DIR, exercise.id);
-    let disk = ExerciseDirSources { folder, journal, disk: InputSources::new(lang) };
-    let loaded =
-        load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
+    let loaded = load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk });
     let errors = ron_loader::render_load_errors(&loaded, lang);
     loaded.value.ok_or_else(|| invalid(errors))
 }

@@ -6,9 +6,9 @@ use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::review::{self, Effect, ReviewText};
 use crate::ui_texts::Key as _;
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learner_workspace;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::serving::boot_served_cluster::report_failure;
@@ -18,7 +18,7 @@ pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut
     screen.flush();
     // A journal that cannot be replayed is ignored here, because the verdict reports it.
     let Ok(Some(review)) =
-        review::review(exercise, &exercise.learner_text(&InputSources::new(lang)))
+        review::review(exercise, &exercise.learner_text(&AnswerSources::new(exercise)))
     else {
         return;
     };
@@ -61,7 +61,7 @@ pub(crate) fn retry(
     let lang = screen.lang;
     let is_finished =
         matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped);
-    let journal = exercise.learner_text(&InputSources::new(lang));
+    let journal = exercise.learner_text(&AnswerSources::new(exercise));
     let (copies, shortened) = match review::retry(exercise, &journal, number, is_finished) {
         Ok(files) => files,
         Err(error) => return Ok(report_failure(screen, &error, CliExit::Usage)),

@@ -19,10 +19,10 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::incidents::IncidentText;
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learn_subcommands::report_invalid_exercise;
 use crate::cli::exercises::learner_workspace;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::write_error_mapper;
@@ -60,7 +60,7 @@ impl ExerciseCluster {
         screen: &mut CliScreen,
     ) -> Result<ExerciseCluster, CliExit> {
         learner_workspace::create_files(exercise).map_err(|error| error.report(screen))?;
-        let (lang, disk) = (screen.lang, InputSources::new(screen.lang));
+        let (lang, disk) = (screen.lang, AnswerSources::new(exercise));
         // Read the journal first, so that `record` detects a change made before it is replayed.
         let journal = exercise.learner_text(&disk);
         let file = exercise.desk_file();
@@ -115,7 +115,7 @@ impl ExerciseCluster {
     ) -> Result<bool, CliExit> {
         // Reopen the cluster if the journal has changed, for example from another terminal.
         if !self.is_reading()
-            && self.exercise.learner_text(&InputSources::new(screen.lang)) != self.journal
+            && self.exercise.learner_text(&AnswerSources::new(&self.exercise)) != self.journal
         {
             let reopened = ExerciseCluster::open(&self.exercise, true, screen)?;
             let old = std::mem::replace(self, reopened);

@@ -20,12 +20,12 @@ use crate::ui_texts::{Key as _, Lang};
 
 use crate::ui_texts::learn_line_mode::LineModeText;
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::print_verdict::{
     print_debrief, print_exercise_verdict, print_failing_seed, print_pass,
 };
 use crate::cli::exercises::{learner_program_runner, learner_workspace, started_revision};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::folded_diagnostics;
 use crate::cli::workspace_root::locate;
@@ -97,7 +97,7 @@ fn hand_in_warning(exercise: &Exercise, progress: &LearnerProgress) -> Option<Gr
     if record.state != ExerciseState::Done || !is_workspace {
         return None;
     }
-    let disk = InputSources::new(exercise.lang);
+    let disk = AnswerSources::new(exercise);
     if answer_passes(exercise, &disk, &record.solved_by) {
         None
     } else if exercise.learner_text(&disk).is_empty() {
@@ -290,7 +290,7 @@ pub(crate) fn grade_and_save(
     options: GradingOptions,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
-    let (lang, name, disk) = (screen.lang, exercise.desk_file(), InputSources::new(screen.lang));
+    let (lang, name, disk) = (screen.lang, exercise.desk_file(), AnswerSources::new(exercise));
     let sources = WorkspaceSources { disk: &disk };
     let loaded = load_submission(exercise, &name, &sources);
     let revision = started_revision::read_revision(exercise)

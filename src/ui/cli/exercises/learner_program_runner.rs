@@ -15,6 +15,7 @@ use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::learner_program::LearnerProgramMessage;
 use crate::ui_texts::{Key as _, Lang};
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
 use crate::cli::exercises::learner_workspace;
 use crate::cli::exit_codes::CliExit;
@@ -57,6 +58,10 @@ pub(crate) fn build_and_run(
     part: &ProgramRole,
     lang: Lang,
 ) -> Result<(), (String, CliExit)> {
+    let source = source_path(exercise);
+    AnswerSources::new(exercise)
+        .check(&source)
+        .map_err(|reason| (format!("{source}: {reason}"), CliExit::Invalid))?;
     create_package(exercise).map_err(|error| (error.text(lang), CliExit::Io))?;
     let folder = locate(&package_dir(exercise));
     build(&folder, lang).map_err(|text| (text, CliExit::Invalid))?;

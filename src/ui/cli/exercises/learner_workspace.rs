@@ -21,9 +21,9 @@ use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::course::CourseMessage;
 use crate::ui_texts::output_files::OutputFileText;
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::user_data;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, wrap_read_error, write_error_mapper};
@@ -40,11 +40,11 @@ pub(crate) const PROGRESS_FILE: &str = hosting::PROGRESS_FILE;
 const CORRUPT_SUFFIX: &str = ".bozuk";
 
 /// A `FileStore` backed by the workspace.
-pub(super) struct WorkspaceDir(InputSources);
+pub(super) struct WorkspaceDir(AnswerSources);
 
 impl WorkspaceDir {
     pub(super) fn for_exercise(exercise: &Exercise) -> WorkspaceDir {
-        WorkspaceDir(InputSources::new(exercise.lang))
+        WorkspaceDir(AnswerSources::new(exercise))
     }
 }
 
@@ -60,9 +60,9 @@ impl FileStore for WorkspaceDir {
     }
 
     fn create(&mut self, name: &str, text: &str) -> Result<(), FileAccessError> {
-        match validate_workspace_path(name)
-            .and_then(|path| atomic_write::create_new_file(&path, text.as_bytes()))
-        {
+        match validate_workspace_path(name).and_then(|path| {
+            user_data::begin_workspace(|| atomic_write::create_new_file(&path, text.as_bytes()))
+        }) {
             Err(error) if error.kind() != ErrorKind::AlreadyExists => {
                 Err(write_error_mapper(name)(error))
             }
@@ -233,7 +233,7 @@ pub(crate) fn read_bytes(name: &str) -> Result<Vec<u8>, FileAccessError> {
 
 /// Whether the exercise's file exists and differs from the starter, ignoring line endings.
 pub(crate) fn is_edited(exercise: &Exercise) -> bool {
-    let text = exercise.learner_text(&InputSources::new(exercise.lang));
+    let text = exercise.learner_text(&AnswerSources::new(exercise));
     !text.is_empty() && !exercise.is_starter_text(&text)
 }
 
@@ -310,7 +310,7 @@ pub(crate) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
     if is_same_answer {
         return atomic_write::replace_keeping_time(&path, text.as_bytes());
     }
-    atomic_write::replace_file(&path, text.as_bytes())
+    user_data::begin_workspace(|| atomic_write::replace_file(&path, text.as_bytes()))
 }
 
 /// The path of a workspace file. Rejects a name, derived from an exercise id, that would escape the workspace.

@@ -18,7 +18,7 @@ fn read_progress_file(path: &Path) -> Option<LessonProgress> {
 }
 
 fn read_user_copy() -> LessonProgress {
-    user_data::user_copy_path(FILE_NAME)
+    user_data::shared_copy_path(FILE_NAME)
         .and_then(|path| read_progress_file(&path))
         .unwrap_or_default()
 }
@@ -43,7 +43,7 @@ pub(crate) fn save_lesson_progress(progress: &LessonProgress) -> Result<(), File
         merged.take(progress);
         merged.to_text()
     });
-    if let Some(path) = user_data::user_copy_path(FILE_NAME) {
+    if let Some(path) = user_data::shared_copy_path(FILE_NAME) {
         let _ = user_data::update_file(&path, LessonProgress::parse, |stored| {
             let mut stored = stored.unwrap_or_default();
             stored.take(&merged);

@@ -1,5 +1,6 @@
 //! `prova learn`: the learner's files, the grading loop and its front ends.
 
+pub(super) mod answer_sources;
 pub(super) mod custom_course;
 pub(super) mod grade_workspace;
 pub(super) mod incident_review;

@@ -15,10 +15,10 @@ use crate::ui_texts::course::CourseMessage;
 use crate::ui_texts::learn_line_mode::LineModeText;
 use crate::ui_texts::{Key as _, Lang};
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learn_subcommands::state_label;
 use crate::cli::exercises::learner_workspace::{self, PROGRESS_FILE};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// The source of a recovered record.
@@ -64,7 +64,9 @@ impl RepairedProgress {
         if self.progress.take_better(id, regrade(exercise, existing, lang)?) {
             self.origins.insert(
                 id.clone(),
-                RecordSource::Workspace(exercise.graded_files(&InputSources::new(lang)).join(", ")),
+                RecordSource::Workspace(
+                    exercise.graded_files(&AnswerSources::new(exercise)).join(", "),
+                ),
             );
         }
         Ok(())
@@ -122,7 +124,7 @@ fn regrade(
     existing: ExerciseRecord,
     lang: Lang,
 ) -> Result<ExerciseRecord, String> {
-    let (disk, name) = (InputSources::new(lang), exercise.desk_file());
+    let (disk, name) = (AnswerSources::new(exercise), exercise.desk_file());
     let fresh = existing.state == ExerciseState::New;
     let state = if fresh { ExerciseState::Tried } else { existing.state };
     let loaded = load_submission(exercise, &name, &WorkspaceSources { disk: &disk });

@@ -6,8 +6,8 @@ use crate::dashboard::hosting;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learner_workspace::WorkspaceDir;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// Calls [`hosting::record_revision`] for the learner's workspace.
@@ -17,7 +17,7 @@ pub(crate) fn record_started_revision(exercise: &Exercise, file: &str, companion
 
 /// Reads the revision from the learner's directory.
 pub(crate) fn read_revision(exercise: &Exercise) -> RevisionStatus {
-    RevisionStatus::from_workspace(exercise, &InputSources::new(exercise.lang))
+    RevisionStatus::from_workspace(exercise, &AnswerSources::new(exercise))
 }
 
 /// If the exercise has changed, prints a notice and how to restart with its current revision.

@@ -3,10 +3,14 @@
 //!
 //! Invariant: the copy is only a convenience. Errors on it are ignored, and grading neither reads nor writes
 //! it.
+//!
+//! Invariant: a folder with work that this user did not begin, such as a hand-in, neither takes progress from the
+//! copy nor adds any to it.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::learner_progress::{LearnerProgress, parse};
 use crate::course::progress_recovery::recover_progress;
 use crate::ui_texts::Lang;
@@ -17,14 +21,64 @@ use crate::cli::output::atomic_write;
 use crate::cli::output::newer_format_files::check_progress_version;
 use crate::cli::output::set_aside::rename_unique;
 use crate::cli::read_text_file;
+use crate::cli::workspace_root::locate;
 
 const PROGRESS_FILE: &str = "ilerleme.ron";
 const LANGUAGE_FILE: &str = "dil";
+/// Has a line for each workspace that this user began.
+const WORKSPACES_FILE: &str = "workspaces";
 
 /// Returns the path of a file in the user's data directory. Returns `None` if `PROVA_CLASS` is set, because a
 /// teacher is then working in students' directories.
 pub(crate) fn user_copy_path(name: &str) -> Option<PathBuf> {
     data_dir().filter(|_| env_var(CLASS_ENV_VAR).is_none()).map(|folder| folder.join(name))
+}
+
+/// Like [`user_copy_path`], for a copy that the workspace takes from and adds to. Returns `None` in a folder with
+/// work that this user did not begin.
+pub(crate) fn shared_copy_path(name: &str) -> Option<PathBuf> {
+    let path = user_copy_path(name)?;
+    if !holds_work() {
+        return Some(path);
+    }
+    let id = workspace_id()?;
+    let begun = read_text_file::read(user_copy_path(WORKSPACES_FILE)?).ok()?;
+    begun.lines().any(|line| line == id).then_some(path)
+}
+
+/// Runs `write`. If that puts the first exercise into the folder, records the workspace as this user's.
+pub(crate) fn begin_workspace<T>(write: impl FnOnce() -> T) -> T {
+    let is_new = !holds_work();
+    let result = write();
+    if is_new
+        && let Some(id) = workspace_id()
+        && let Some(path) = user_copy_path(WORKSPACES_FILE)
+    {
+        let append = |begun: Option<String>| format!("{}{id}\n", begun.unwrap_or_default());
+        let _ = update_file(&path, |text| Some(text.to_owned()), append);
+    }
+    result
+}
+
+/// Whether the workspace has exercises or an exam file.
+fn holds_work() -> bool {
+    let mut entries = std::fs::read_dir(locate(".")).into_iter().flatten().flatten();
+    Path::new(&locate(WORKSPACE_DIR)).exists()
+        || entries.any(|entry| {
+            let name = entry.file_name().to_string_lossy().into_owned();
+            name.starts_with("exam-") && entry.path().extension().is_some_and(|end| end == "json")
+        })
+}
+
+/// The creation time of `alistirmalar`, or its path on a file system without such times. The time survives a move,
+/// and differs for a hand-in that is unpacked in the same place. A marker file would be copied with the folder.
+fn workspace_id() -> Option<String> {
+    let folder = Path::new(&locate(WORKSPACE_DIR)).canonicalize().ok()?;
+    let created = folder.metadata().and_then(|metadata| metadata.created()).ok();
+    Some(match created.and_then(|time| time.duration_since(std::time::UNIX_EPOCH).ok()) {
+        Some(time) if !time.is_zero() => time.as_nanos().to_string(),
+        _ => folder.display().to_string(),
+    })
 }
 
 /// Updates a file with `change` while holding its lock. A corrupt file is backed up.
@@ -60,13 +114,13 @@ pub(crate) fn update_file<T>(
 
 /// Loads the exercise progress from the user's data directory, skipping any records that cannot be read.
 pub(crate) fn load_progress() -> LearnerProgress {
-    let text = user_copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
+    let text = shared_copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
     text.map(|text| recover_progress(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
 
 /// Merges a workspace's progress into the copy in the user's data directory.
 pub(crate) fn save_progress(local: &LearnerProgress) {
-    let Some(path) = user_copy_path(PROGRESS_FILE) else { return };
+    let Some(path) = shared_copy_path(PROGRESS_FILE) else { return };
     let merged = |stored: Option<LearnerProgress>| {
         let mut stored = stored.unwrap_or_else(load_progress);
         stored.merge(local);

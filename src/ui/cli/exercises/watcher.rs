@@ -28,8 +28,8 @@ use crate::dashboard::page_model::Role;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::{Key as _, Lang};
 
+use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learner_workspace;
-use crate::cli::input_sources::InputSources;
 use crate::cli::read_text_file;
 use crate::cli::workspace_root::locate;
 
@@ -106,7 +106,7 @@ impl ExerciseWatcher {
         }
         let file = exercise.desk_file();
         let modified = file_stamp(&exercise);
-        if let Some(notice) = exercise.legacy_format_notice(&InputSources::new(lang)) {
+        if let Some(notice) = exercise.legacy_format_notice(&AnswerSources::new(&exercise)) {
             app.tell(Role::Warning, notice);
         }
         self.open = Some(WatchedExercise {
@@ -230,7 +230,7 @@ impl GradingJob {
         // Ignore send errors: the receiver may have been dropped.
         let send = |event: GradingUpdate| drop(sender.send((self.number, event)));
         let (event, passing) =
-            hosting::grade_learner_files(exercise, &InputSources::new(lang), lang, self.saved);
+            hosting::grade_learner_files(exercise, &AnswerSources::new(exercise), lang, self.saved);
         let is_provisional =
             matches!(&event, GradingUpdate::Judged { attempt, .. } if attempt.verdict.passed());
         send(event);

@@ -16,6 +16,7 @@ use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::storage::{self, unix_now};
+use crate::cli::exercises::user_data;
 use crate::cli::output::atomic_write;
 use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::set_aside::write_aside;
@@ -74,7 +75,9 @@ impl ExamSession {
         for (name, text) in exercise.starter_files().into_iter().skip(1).chain([task]) {
             // The error is ignored: an existing file is kept, and an unwritable folder is reported when
             // saving.
-            let _ = atomic_write::create_new_file(Path::new(&locate(&name)), text.as_bytes());
+            let _ = user_data::begin_workspace(|| {
+                atomic_write::create_new_file(Path::new(&locate(&name)), text.as_bytes())
+            });
         }
         let workstation = Workstation::new(lang, Some(&exercise), true);
         Ok(ExamSession {

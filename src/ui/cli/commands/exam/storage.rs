@@ -15,6 +15,7 @@ use crate::cli::exercises::user_data;
 use crate::cli::output::atomic_write;
 use crate::cli::output::file_error::{wrap_read_error, write_error_mapper};
 use crate::cli::read_text_file;
+use crate::cli::windows_support::display_path;
 use crate::cli::workspace_root::locate;
 
 pub(super) fn unix_now() -> u64 {
@@ -27,14 +28,59 @@ pub(super) fn file_path(code: ExamCode) -> String {
     if Path::new(&name).exists() { name } else { locate(&name) }
 }
 
+fn copy_name(code: ExamCode) -> String {
+    format!("exams/{}", code.file_name())
+}
+
+/// The copy that this workspace continues from and saves to. A folder that somebody else began has none.
 fn copy_path(code: ExamCode) -> Option<PathBuf> {
-    user_data::user_copy_path(&format!("exams/{}", code.file_name()))
+    user_data::shared_copy_path(&copy_name(code))
+}
+
+fn read_exam(path: &Path, code: ExamCode) -> Option<ExamFile> {
+    ExamFile::parse(&read_text_file::read(path).ok()?).ok().filter(|file| file.code() == code)
+}
+
+/// A new exam file. If this user has begun the exam elsewhere, its time runs from then.
+pub(super) fn start(code: ExamCode) -> ExamFile {
+    let copy = user_data::user_copy_path(&copy_name(code)).and_then(|path| read_exam(&path, code));
+    ExamFile::start(code, copy.map_or_else(unix_now, |copy| copy.started()))
+}
+
+/// The warning that the user's copy has work which `file` lacks, and that this folder does not take it.
+pub(super) fn unused_copy_warning(file: &ExamFile, lang: Lang) -> Option<String> {
+    let code = file.code();
+    let path = user_data::user_copy_path(&copy_name(code))?;
+    if copy_path(code).is_some() || has_all_work(file, &read_exam(&path, code)?) {
+        return None;
+    }
+    Some(ExamText::CopyNotUsed.fill(lang, &[("file", display_path(&path))]))
+}
+
+/// Updates the file to hand in if `newest` comes from the copy, so that a check grades what the teacher will get.
+pub(super) fn refresh(newest: &mut ExamFile, lang: Lang) -> Result<(), String> {
+    let local = read_exam(Path::new(&file_path(newest.code())), newest.code());
+    if local.is_some_and(|local| !has_all_work(&local, newest) || !has_all_work(newest, &local)) {
+        update(newest, lang, |_| ())?;
+    }
+    Ok(())
+}
+
+/// Whether `file` has every command of `other`.
+fn has_all_work(file: &ExamFile, other: &ExamFile) -> bool {
+    (0..other.code().part_count()).all(|part| {
+        !other.is_attempted(part)
+            || file.journal(part).starts_with(strip_trailing_clock_line(other.journal(part)))
+    })
 }
 
 /// Reads the exam file or its copy, whichever has the later write, unless only the earlier one has work. `None`
 /// means that the exam has not begun.
 pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, String> {
     let name = file_path(code);
+    if Path::new(&name).is_symlink() {
+        return Err(ExamText::FileIsLink.fill(lang, &[("file", name)]));
+    }
     let parse = |text: String| {
         Some(ExamFile::parse(&text)?).filter(|file| file.code() == code).ok_or(ExamError::Edited)
     };
@@ -45,7 +91,7 @@ pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, Strin
         Err(error) if error.kind() == ErrorKind::NotFound => None,
         Err(error) => return Err(wrap_read_error(&name, error).text(lang)),
     };
-    let copy = copy_path(code).and_then(|path| parse(read_text_file::read(path).ok()?).ok());
+    let copy = copy_path(code).and_then(|path| read_exam(&path, code));
     let differ = copy.as_ref().zip(local.as_ref()).is_some_and(|(copy, local)| copy != local);
     let rank = |file: &&ExamFile| {
         let work = differ.then(|| (file.has_work(), file.recency()));
@@ -64,10 +110,9 @@ pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, Strin
 /// in the workspace is ignored, because it may be a submission that a teacher collected.
 pub(crate) fn is_open(code: ExamCode) -> bool {
     let has_time = |path: &Path| {
-        let file = read_text_file::read(path).ok().and_then(|text| ExamFile::parse(&text).ok());
-        file.is_some_and(|file| file.code() == code && file.seconds_left(unix_now()) != Some(0))
+        read_exam(path, code).is_some_and(|file| file.seconds_left(unix_now()) != Some(0))
     };
-    copy_path(code).is_some_and(|path| has_time(&path))
+    user_data::user_copy_path(&copy_name(code)).is_some_and(|path| has_time(&path))
         || code.minutes().is_some() && has_time(Path::new(&file_path(code)))
 }
 
@@ -78,10 +123,7 @@ fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
     else {
         return Ok(());
     };
-    let is_contained = |part: usize| {
-        newest.journal(part).starts_with(strip_trailing_clock_line(file.journal(part)))
-    };
-    if (0..file.code().part_count()).all(|part| !file.is_attempted(part) || is_contained(part)) {
+    if has_all_work(newest, &file) {
         return Ok(());
     }
     atomic_write::replace_file(
@@ -107,6 +149,11 @@ pub(super) fn update<T>(
     if let Some(path) = copy_path(file.code()) {
         // Ignore the error, because the exam must also work without a writable home directory.
         let _ = atomic_write::replace_file(&path, text.as_bytes());
+    } else if !Path::new(&name).exists()
+        && let Some(path) = user_data::user_copy_path(&copy_name(file.code()))
+    {
+        // This user begins the exam, and deleting the file must not restart its time.
+        let _ = atomic_write::create_new_file(&path, text.as_bytes());
     }
     atomic_write::replace_file(Path::new(&name), text.as_bytes()).map_err(describe)?;
     *file = newest;

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 
 use clap::ArgMatches;
 
-use crate::course::exam::{ExamCode, ExamFile};
+use crate::course::exam::ExamCode;
 use crate::course::incident_journal::{COMMAND_DURATION, MAX_TIME};
 use crate::prompt_shell::{Status, Workstation, join_words};
 use crate::ui_texts::Key as _;
@@ -44,7 +44,11 @@ pub(super) fn take_exam(
             return Ok(CliExit::Success);
         }
     }
-    let file = stored.unwrap_or_else(|| ExamFile::start(code, unix_now()));
+    let mut file = stored.unwrap_or_else(|| storage::start(code));
+    if let Some(warning) = storage::unused_copy_warning(&file, lang) {
+        screen.error(&warning);
+    }
+    storage::refresh(&mut file, lang)?;
     let part = part.or_else(|| (0..code.part_count()).find(|part| !file.is_attempted(*part)));
     let mut session = ExamSession::open(file, part.unwrap_or(0), lang)?;
     if matches.get_flag("check") {

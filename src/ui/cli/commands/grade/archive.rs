@@ -23,9 +23,10 @@ use crate::ui_texts::{Key as _, Lang};
 use super::saved_time::SavedTime;
 use super::student_names::{moodle_folder, shared_depth};
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, MAX_JOURNAL_BYTES, file_name,
-    has_extension, is_ignored, join, leading, may_be_journal,
+    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, file_name, has_extension, join, leading,
+    may_be_journal,
 };
+use crate::cli::exercises::answer_sources::{MAX_FILE_BYTES, MAX_JOURNAL_BYTES, is_ignored};
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::temporary_dirs::uninterrupted;

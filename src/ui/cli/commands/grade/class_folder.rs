@@ -18,9 +18,10 @@ use super::exercise_folders::{ExerciseFolders, short_id};
 use super::student_names::moodle_folder;
 use super::students::{is_answer, is_file, is_plain_folder, student_name};
 use super::submissions::{
-    Content, MAX_DEPTH, Submissions, file_name, is_hidden, is_zip_file, leading, parent,
+    Content, MAX_DEPTH, Submissions, file_name, is_zip_file, leading, parent,
 };
 use crate::cli::commands::exam::class_list::folded_words;
+use crate::cli::exercises::answer_sources::is_hidden;
 
 /// A folder with this many hand-ins of one exercise is taken for a class, whatever their names. Two may well be
 /// one student's work and its copy.
@@ -82,7 +83,7 @@ struct Level<'s, 'f> {
     /// The children that hold an `alistirmalar` of their own, with an exercise in it.
     with_workspace: OrderedSet<&'s str>,
     /// The children that hold each exercise.
-    by_exercise: OrderedMap<&'static str, OrderedSet<&'s str>>,
+    by_exercise: OrderedMap<&'s str, OrderedSet<&'s str>>,
     has_moodle_name: bool,
 }
 

@@ -16,10 +16,10 @@ use crate::ui_texts::{Key as _, Lang};
 use super::grading_process::SubprocessGrader;
 use super::student_names::{StudentNames, code_in_name, shared_depth};
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, MAX_FILE_BYTES, Submissions, has_extension, is_hidden,
-    is_long_journal,
+    ARCHIVE_EXTENSIONS, Content, Entry, Submissions, has_extension, is_long_journal,
 };
 use crate::cli::commands::exam::class_list::ListedStudent;
+use crate::cli::exercises::answer_sources::{MAX_FILE_BYTES, is_hidden};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 

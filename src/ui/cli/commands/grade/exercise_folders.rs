@@ -6,11 +6,11 @@ use std::path::Path;
 
 use tempfile::TempDir;
 
-use crate::course::Exercise;
 use crate::course::embedded_assets::{self, WORKSPACE_DIR};
 use crate::course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, fingerprint, is_current_task};
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::review::{SOLVED_FILE, count_writes};
+use crate::course::{Exercise, incident_journal};
 use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::ui_texts::Lang;
@@ -18,11 +18,12 @@ use crate::ui_texts::Lang;
 use super::archive::create_temporary_folder;
 use super::submissions::{Content, Submissions, file_name, has_extension, parent};
 use crate::cli::output::temporary_dirs::uninterrupted;
+use crate::cli::workspace_root::may_be_of_another_course;
 
 const PROGRAM_FILE: &str = "src/main.rs";
 
-/// The ID of the exercise in each recognized folder, by the folder's path.
-pub(super) type ExerciseFolders<'s> = OrderedMap<&'s str, &'static str>;
+/// The ID of the exercise in each recognized folder, by the folder's path. It may be of a course that is not loaded.
+pub(super) type ExerciseFolders<'s> = OrderedMap<&'s str, &'s str>;
 
 struct KnownExercise {
     id: &'static str,
@@ -48,13 +49,59 @@ pub(super) fn find_exercise_folders(submissions: &Submissions) -> ExerciseFolder
             renamed.insert(folder);
         }
     }
+    let mut unknown = Vec::new();
     for folder in renamed {
         let known = known.get_or_init(|| Vec::from_iter(ids.iter().filter_map(load)));
         if let Some(id) = recognize(submissions, folder, known) {
             folders.insert(folder, id);
+        } else if is_unknown_exercise(submissions, folder, &ids) {
+            unknown.push(folder);
         }
     }
+    folders.extend(identify_unknown(submissions, &unknown));
     folders
+}
+
+/// Gives each folder of an unknown exercise its ID. A copy such as `ID-old` or `backup` gets that of its original.
+fn identify_unknown<'s>(submissions: &Submissions, unknown: &[&'s str]) -> ExerciseFolders<'s> {
+    let identify =
+        |folder: &&'s str| (file_name(folder), submissions.read(folder, FINGERPRINT_FILE));
+    let exercises = OrderedSet::from_iter(unknown.iter().map(identify));
+    let mut folders = ExerciseFolders::new();
+    for folder in unknown {
+        let (name, revision) = identify(folder);
+        let originals = exercises.iter().filter(|(id, other_revision)| {
+            name.contains(id) || !has_form_of_id(name) && revision == *other_revision
+        });
+        let id = originals.map(|(id, _)| *id).min_by_key(|id| (!has_form_of_id(id), id.len()));
+        folders.insert(*folder, id.unwrap_or(name));
+    }
+    folders
+}
+
+/// Whether a folder that holds no known exercise holds one of another course. Two of three signs must agree: its
+/// place, the form of its name, and the revision that Prova wrote into it.
+fn is_unknown_exercise(submissions: &Submissions, folder: &str, ids: &[&str]) -> bool {
+    let name = file_name(folder);
+    if !may_be_of_another_course(name) {
+        return false;
+    }
+    let is_in_workspace = file_name(parent(folder)) == WORKSPACE_DIR;
+    let has_revision = submissions.find(folder, FINGERPRINT_FILE).is_some();
+    if !has_form_of_id(name) {
+        // A renamed copy of a practice incident has a revision too.
+        let is_incident = submissions.find(folder, incident_journal::FILE).is_some();
+        return is_in_workspace && has_revision && !is_incident;
+    }
+    has_revision || is_in_workspace && ids.iter().all(|id| short_id(id) != short_id(name))
+}
+
+/// Whether a name has a chapter, a letter and a title, such as `23-a-bolge-kaybi`.
+pub(crate) fn has_form_of_id(name: &str) -> bool {
+    let mut parts = name.splitn(3, '-');
+    parts.next().is_some_and(|chapter| chapter.parse::<u32>().is_ok())
+        && parts.next().is_some_and(|part| part.len() == 1)
+        && parts.next().is_some()
 }
 
 /// Tells which exercise a renamed folder holds: by the files that Prova wrote into it, or else by a name such

@@ -87,6 +87,20 @@ impl StudentGrader<'_> {
         row
     }
 
+    /// The grade for an exercise of a course that is not loaded.
+    pub(super) fn unknown_exercise(&self, id: &str) -> Value {
+        let mut grade = json!({"result": "missing"});
+        if let Some(folder) = self.distinct_folders(id).first() {
+            grade = not_graded(GradeCommandText::UnknownExercise.text(self.grader.lang));
+            grade["folder"] = json!(self.submissions.shown(folder));
+        } else if let Some(entry) = self.student.unopened.first() {
+            grade = not_graded(&self.remark(entry));
+        }
+        grade["id"] = json!(id);
+        grade["title"] = json!(id);
+        grade
+    }
+
     /// Names the files of a student who has handed in no exercise.
     fn remark_on_missing_work(&self) -> String {
         let (files, lang) = (&self.student.other_files, self.grader.lang);
@@ -126,7 +140,7 @@ impl StudentGrader<'_> {
             .iter()
             .find(|folder| names.iter().any(|name| submissions.find(folder, name).is_some()));
         let mut grade = json!({"result": "missing"});
-        // Only one copy is graded, because otherwise a student could hand in every possible answer.
+        // Only one copy can earn the mark, because otherwise a student could hand in every possible answer.
         if let Some(folder) = copies.first().or(untouched).or(folders.first()) {
             grade = self.grade_folder(folder, exercise);
             grade["folder"] = json!(submissions.shown(folder));
@@ -135,7 +149,16 @@ impl StudentGrader<'_> {
                 row.journals.insert(exercise.id.clone(), journal);
             }
         }
-        row.file_remarks.extend(self.remarks_on_copies(&copies, exercise));
+        if (grade["result"] == "failed" || grade["result"] == "invalid")
+            && let Some(later) = self.find_later_pass(&copies, exercise)
+        {
+            let args =
+                [("graded", submissions.shown(copies[0])), ("later", submissions.shown(later))];
+            grade["result"] = json!("not-graded");
+            grade["why"] = json!(GradeCommandText::LaterCopyPasses.fill(self.grader.lang, &args));
+        } else {
+            row.file_remarks.extend(self.remarks_on_copies(&copies, exercise));
+        }
         let entries = folders.iter().flat_map(|folder| submissions.below(folder));
         let mut ungraded: Vec<&Entry> = entries.filter(|entry| is_unread_source(entry)).collect();
         if grade["result"] != "passed" {
@@ -162,6 +185,16 @@ impl StudentGrader<'_> {
             }
         }
         grade
+    }
+
+    /// A copy that passes and may be later than the first one, which counts. Only the teacher can tell whether it
+    /// is the student's answer.
+    fn find_later_pass<'c>(&self, copies: &[&'c str], exercise: &Exercise) -> Option<&'c str> {
+        let (graded, others) = copies.split_first()?;
+        others.iter().copied().find(|other| {
+            !self.saved_time(graded, exercise).is_later_than(self.saved_time(other, exercise))
+                && self.grade_folder(other, exercise)["result"] == "passed"
+        })
     }
 
     /// When the student last saved a changed file of the answer in this folder.

@@ -10,9 +10,9 @@ use super::class_folder::{ClassFolder, zip_beside};
 use super::exercise_folders::{ExerciseFolders, find_exercise_folders};
 use super::student_names::moodle_folder;
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, Submissions, file_name, has_extension, is_hidden, leading,
-    parent,
+    ARCHIVE_EXTENSIONS, Content, Entry, Submissions, file_name, has_extension, leading, parent,
 };
+use crate::cli::exercises::answer_sources::is_hidden;
 
 /// In a Moodle download, this text follows the student's name and number. After it come the kind of
 /// submission, such as `file`, and in a download without folders also `_` and the name of the file.
@@ -21,7 +21,7 @@ const MOODLE_SEPARATOR: &str = "_assignsubmission_";
 #[derive(Default)]
 pub(super) struct Student<'s> {
     /// The folders of each exercise, by its ID.
-    pub(super) folders: OrderedMap<&'static str, Vec<&'s str>>,
+    pub(super) folders: OrderedMap<&'s str, Vec<&'s str>>,
     /// The archives and folders that were not opened, and so may hold any exercise.
     pub(super) unopened: Vec<&'s Entry>,
     /// The files that look like answers, but are in no exercise's folder.

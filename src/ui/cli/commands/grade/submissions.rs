@@ -9,8 +9,6 @@ use tempfile::TempDir;
 
 use crate::course::embedded_assets::{WORKSPACE_DIR, exercise_ids};
 use crate::course::incident_journal;
-use crate::course::shown_solutions::MARKER_FILE;
-use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::StableSort as _;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
@@ -19,14 +17,13 @@ use crate::ui_texts::{Key as _, Lang};
 use super::archive::Unpacker;
 use super::saved_time::SavedTime;
 use crate::cli::commands::table_file::{Graded, is_former_output};
+use crate::cli::exercises::answer_sources::{
+    MAX_FILE_BYTES, MAX_JOURNAL_BYTES, is_ignored, is_link_to_sibling_file,
+};
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::windows_support::display_path;
 
-/// The size limit for a file that is read. Parsing a file takes many times its size in memory.
-pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
-/// The size limit for a journal or an exam file. Up to 0.13.0, an hour of a request loop added 18 MB to them.
-pub(super) const MAX_JOURNAL_BYTES: u64 = 256 << 20;
 /// How many folders may lie above a file.
 pub(super) const MAX_DEPTH: usize = 16;
 pub(super) const ARCHIVE_EXTENSIONS: [&str; 10] =
@@ -176,14 +173,17 @@ impl FolderListing<'_> {
         Ok(())
     }
 
-    /// Whether a link stays in its student's folder. Exam files need no folder for each student, so none of
-    /// their links is followed.
+    /// Whether a link stays in its student's folder, and a link to a file in its own folder. Exam files need no
+    /// folder for each student, so none of their links is followed.
     fn may_follow(&self, link: &Path, path: &str) -> bool {
         let student = self.root.join(path.split('/').next().unwrap_or(path));
         let (Ok(target), Ok(student)) = (link.canonicalize(), student.canonicalize()) else {
             return false;
         };
-        self.graded == Graded::Exercises && student.is_dir() && target.starts_with(student)
+        self.graded == Graded::Exercises
+            && student.is_dir()
+            && target.starts_with(student)
+            && (target.is_dir() || is_link_to_sibling_file(link))
     }
 }
 
@@ -260,16 +260,4 @@ pub(super) fn has_extension(path: &str, extensions: &[&str]) -> bool {
 
 pub(super) fn is_zip_file(name: &str) -> bool {
     has_extension(name, &["zip"]) && Path::new(name).is_file()
-}
-
-pub(super) fn is_hidden(path: &str) -> bool {
-    path.split('/').any(|name| name == "__MACOSX" || name.starts_with('.'))
-}
-
-/// Whether a path is Cargo's output or is hidden. The hidden files that record whether the student viewed a
-/// solution are not ignored.
-pub(super) fn is_ignored(path: &str) -> bool {
-    let records = [PROGRESS_FILE, parent(PROGRESS_FILE), MARKER_FILE];
-    let folder = records.iter().find_map(|record| path.strip_suffix(record));
-    is_hidden(folder.unwrap_or(path)) || path.contains("/target/debug/")
 }
