@@ -32,7 +32,7 @@ pub struct SiteId(pub u32);
 pub struct LinkFaultId(pub u32);
 
 /// The latency and fault rates of a link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LinkSpec {
     /// One-way delay.
     pub latency: Span,

@@ -65,6 +65,8 @@ pub mod stats_summary;
 pub mod step_reports;
 
 mod api_reply;
+mod fault_kind;
+mod fault_subject;
 mod inboxes;
 mod msg;
 mod networking;
@@ -84,6 +86,8 @@ pub use inboxes::{
     node_machine_messages, scheduler_messages, traffic_client_messages,
 };
 
+pub use fault_kind::FaultKind;
+pub use fault_subject::{ClusterPart, Election, FaultSubject};
 pub use msg::Msg;
 pub use observer_notes::{FaultEffect, Note};
 

@@ -103,10 +103,9 @@ pub enum Note {
     },
     /// The scenario injected or cleared a fault.
     Fault {
-        /// The step name in the scenario language: `crash`, `partition`, …
-        name: &'static str,
+        kind: super::FaultKind,
         effect: FaultEffect,
-        target: Str,
+        target: Arc<super::FaultSubject>,
         actors: Arc<[Slot]>,
         machines: Arc<[Str]>,
         pods: Arc<[ObjectKey]>,

@@ -6,14 +6,14 @@ use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::client_names::client_name;
+pub use super::fault_target::describe_target;
 use super::severity_levels::LineSeverity;
 use super::{etcd_restore_losses, fault_target};
 
 /// Returns the severity and description of a fact.
 pub fn format_fact(fact: &FactFields, lang: Lang) -> (LineSeverity, String) {
-    if fact.what == "fault" {
-        let name = fact.field("variant").unwrap_or_else(|| field(fact, "name"));
-        return fault_target::describe_fault(name, field(fact, "target"), lang);
+    if let Some((kind, target)) = &fact.fault {
+        return fault_target::describe_fault(*kind, target, lang);
     }
     if fact.what == "etcd.restored" {
         return etcd_restore_losses::describe_restore(fact, lang);
@@ -223,11 +223,6 @@ fn localize_command(typed: &str, lang: Lang) -> String {
     remark.unwrap_or_else(|| typed.to_owned())
 }
 
-/// Describes the target of a fault.
-pub fn describe_target(target: &str, lang: Lang) -> String {
-    fault_target::describe_targets(target, lang)
-}
-
 /// Describes why a request was lost, including any NetworkPolicy that blocked it.
 pub fn describe_lost_request(fact: &FactFields, lang: Lang) -> String {
     let lost = match fact.field("status") {
@@ -333,6 +328,7 @@ mod tests {
             what: name,
             object,
             fields: fields.iter().map(|(name, value)| (*name, (*value).to_owned())).collect(),
+            fault: None,
         }
     }
 

@@ -1,119 +1,127 @@
 //! Describes a fault's target in words: `node("n2")` is "n2 adlı düğüm".
 
-use crate::observe::ETCD_FULL;
 use crate::scenario::steps::fault_description;
 use crate::simulation_texts::narration::{FaultTargetText, NarrationSummary};
 use crate::simulation_texts::{Key as _, Lang};
-use crate::wire::FaultEffect;
+use crate::wire::{ClusterPart, FaultEffect, FaultKind, FaultSubject};
 
 use super::client_names::client_name;
 use super::severity_levels::LineSeverity;
 
 /// Describes a fault or a recovery.
-pub(super) fn describe_fault(name: &str, target: &str, lang: Lang) -> (LineSeverity, String) {
-    if name == ETCD_FULL {
+pub(super) fn describe_fault(
+    kind: FaultKind,
+    target: &FaultSubject,
+    lang: Lang,
+) -> (LineSeverity, String) {
+    // Only etcd's alarm has no step that describes it.
+    let Some(description) = fault_description(kind) else {
         return (LineSeverity::Bad, NarrationSummary::EtcdFull.text(lang).to_owned());
-    }
-    let target = if target == "*" {
-        FaultTargetText::WholeNetwork.text(lang).to_owned()
-    } else if name == "load_change" {
-        client_name(lang, target).to_owned()
-    } else {
-        describe_targets(target, lang)
     };
-    let Some(description) = fault_description(name) else {
-        return (LineSeverity::Act, format!("{name}: {target}"));
+    let target = if *target == FaultSubject::WholeNetwork {
+        FaultTargetText::WholeNetwork.text(lang).to_owned()
+    } else if let FaultSubject::Client(name) = target {
+        client_name(lang, name).to_owned()
+    } else {
+        describe_target(target, lang)
     };
     let tone = match description.effect {
-        FaultEffect::Silences if name == "off_from_start" => LineSeverity::Act,
+        FaultEffect::Silences if kind == FaultKind::OffFromStart => LineSeverity::Act,
         FaultEffect::Silences | FaultEffect::Cuts | FaultEffect::Harms | FaultEffect::Fails => {
             LineSeverity::Bad
         }
         FaultEffect::Mends | FaultEffect::Heals => LineSeverity::Good,
         FaultEffect::Changes => LineSeverity::Act,
     };
-    (tone, description.text.fill(lang, &[("target", target)]))
+    (tone, description.text.fill(lang, &[("target", &target)]))
 }
 
-/// Describes a comma-separated list of targets in scenario syntax.
-pub(super) fn describe_targets(text: &str, lang: Lang) -> String {
-    let mut parts = Vec::new();
-    for part in text.split(", ") {
-        parts.push(describe_sides(part, lang));
-    }
-    parts.join(", ")
-}
-
-/// Describes a target that may have two sides, such as a partition or a slow link.
-fn describe_sides(text: &str, lang: Lang) -> String {
-    for (separator, symbol) in [(" -/- ", " ✂ "), (" -/-> ", " ✂→ "), (" ~ ", " ~ ")] {
-        if let Some((left, right)) = text.split_once(separator) {
-            return format!(
-                "{}{symbol}{}",
-                describe_sides(left, lang),
-                describe_sides(right, lang)
-            );
+/// Describes the target of a fault or another step.
+pub fn describe_target(target: &FaultSubject, lang: Lang) -> String {
+    match target {
+        FaultSubject::Part(part) => describe_part(part, lang),
+        FaultSubject::Resolved { part, name } => format!("{} ({name})", describe_part(part, lang)),
+        FaultSubject::Partition { a, b, one_way } => {
+            let symbol = if *one_way { "✂→" } else { "✂" };
+            format!("{} {symbol} {}", describe_side(a, lang), describe_side(b, lang))
         }
+        FaultSubject::Link { a, b, extra } => {
+            format!("{} ~ {} (+{})", describe_part(a, lang), describe_part(b, lang), extra.latency)
+        }
+        FaultSubject::AllMembers => FaultTargetText::AllMembers.text(lang).to_owned(),
+        FaultSubject::Detailed { members, detail } => {
+            format!("{} ({detail})", describe_target(members, lang))
+        }
+        FaultSubject::Metric { name, value } => format!("{name} ({value})"),
+        FaultSubject::List(targets) => targets
+            .iter()
+            .map(|target| describe_target(target, lang))
+            .collect::<Vec<_>>()
+            .join(", "),
+        FaultSubject::WholeNetwork
+        | FaultSubject::Client(_)
+        | FaultSubject::Image(_)
+        | FaultSubject::File { .. }
+        | FaultSubject::Name(_) => target.to_string(),
     }
-    // A target resolved at run time: `leader(etcd) = etcd-2`.
-    if let Some((dynamic, resolved)) = text.split_once(" = ") {
-        return format!("{} ({})", describe_target(dynamic, lang), describe_target(resolved, lang));
-    }
-    // A slow link has its latency as a suffix: `… (+200ms)`.
-    if let Some((target, extra)) = text.split_once(" (") {
-        return format!("{} ({extra}", describe_target(target, lang));
-    }
-    describe_target(text, lang)
 }
 
-fn describe_target(text: &str, lang: Lang) -> String {
-    if text == "outside" {
-        return FaultTargetText::Outside.text(lang).to_owned();
-    }
-    if text == "etcd" {
-        return FaultTargetText::AllMembers.text(lang).to_owned();
-    }
-    let Some((word, name)) = text.strip_suffix(')').and_then(|text| text.split_once('(')) else {
-        return text.to_owned();
-    };
-    let key = match word {
-        "node" => FaultTargetText::Node,
-        "zone" => FaultTargetText::Zone,
-        "control_plane" => FaultTargetText::ControlPlane,
-        "etcd" => FaultTargetText::Etcd,
-        "apiserver" => FaultTargetText::Apiserver,
-        "scheduler" => FaultTargetText::Scheduler,
-        "controller_manager" => FaultTargetText::Controllers,
-        "kubelet" => FaultTargetText::Kubelet,
-        "runtime" => FaultTargetText::Runtime,
-        "proxy" => FaultTargetText::Proxy,
-        "leader" => {
-            return FaultTargetText::Leader.fill(lang, &[("name", &name.replace('_', "-"))]);
+fn describe_side(parts: &[ClusterPart], lang: Lang) -> String {
+    parts.iter().map(|part| describe_part(part, lang)).collect::<Vec<_>>().join(", ")
+}
+
+fn describe_part(part: &ClusterPart, lang: Lang) -> String {
+    let (key, name) = match part {
+        ClusterPart::Outside => return FaultTargetText::Outside.text(lang).to_owned(),
+        ClusterPart::Node(name) => (FaultTargetText::Node, name.to_string()),
+        ClusterPart::Zone(name) => (FaultTargetText::Zone, name.to_string()),
+        ClusterPart::ControlPlane(number) => (FaultTargetText::ControlPlane, number.to_string()),
+        ClusterPart::Etcd(number) => (FaultTargetText::Etcd, number.to_string()),
+        ClusterPart::Apiserver(number) => (FaultTargetText::Apiserver, number.to_string()),
+        ClusterPart::Scheduler(number) => (FaultTargetText::Scheduler, number.to_string()),
+        ClusterPart::ControllerManager(number) => {
+            (FaultTargetText::Controllers, number.to_string())
         }
-        "host_of" => FaultTargetText::HostOf,
-        _ => return text.to_owned(),
+        ClusterPart::Kubelet(name) => (FaultTargetText::Kubelet, name.to_string()),
+        ClusterPart::Runtime(name) => (FaultTargetText::Runtime, name.to_string()),
+        ClusterPart::Proxy(name) => (FaultTargetText::Proxy, name.to_string()),
+        ClusterPart::Leader(election) => {
+            (FaultTargetText::Leader, election.keyword().replace('_', "-"))
+        }
+        ClusterPart::HostOf(object) => (FaultTargetText::HostOf, object.to_string()),
     };
-    key.fill(lang, &[("name", name.trim_matches('"'))])
+    key.fill(lang, &[("name", &name)])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::wire::Election;
 
     #[test]
     fn fault_targets_are_described_in_natural_language() {
-        let crash = describe_fault("crash", "node(\"n2\")", Lang::Tr);
+        let node = FaultSubject::Part(ClusterPart::Node("n2".into()));
+        let crash = describe_fault(FaultKind::Crash, &node, Lang::Tr);
         assert_eq!(crash, (LineSeverity::Bad, "arıza: n2 adlı düğüm çöktü".to_owned()));
-        let late = describe_fault("crash", "leader(etcd) = etcd-2", Lang::Tr).1;
-        assert_eq!(late, "arıza: etcd lideri (etcd-2) çöktü");
-        let manager = describe_fault("crash", "leader(controller_manager)", Lang::En).1;
-        assert_eq!(manager, "fault: the leader of controller-manager crashed");
-        let cut = describe_fault("partition", "zone(\"a\"), etcd(1) -/- outside", Lang::En).1;
-        assert_eq!(
-            cut,
-            "fault: the network is partitioned: zone a, member etcd-1 ✂ the world outside"
-        );
-        let slow = describe_fault("slow_link", "zone(\"a\") ~ zone(\"b\") (+200ms)", Lang::Tr).1;
-        assert_eq!(slow, "arıza: ağ yavaşladı: a bölgesi ~ b bölgesi (+200ms)");
+
+        let part = ClusterPart::Leader(Election::Etcd);
+        let leader = FaultSubject::Resolved { part, name: "etcd-2".into() };
+        assert_eq!(leader.to_string(), "leader(etcd) = etcd-2");
+        assert_eq!(describe_target(&leader, Lang::Tr), "etcd lideri (etcd-2)");
+
+        let manager = FaultSubject::Part(ClusterPart::Leader(Election::ControllerManager));
+        assert_eq!(describe_target(&manager, Lang::En), "the leader of controller-manager");
+
+        let a = vec![ClusterPart::Zone("a".into()), ClusterPart::Etcd(1)];
+        let cut = FaultSubject::Partition { a, b: vec![ClusterPart::Outside], one_way: false };
+        assert_eq!(cut.to_string(), "zone(\"a\"), etcd(1) -/- outside");
+        assert_eq!(describe_target(&cut, Lang::En), "zone a, member etcd-1 ✂ the world outside");
+    }
+
+    #[test]
+    fn name_that_resembles_a_target_is_shown_as_it_is() {
+        for name in ["etcd", "outside", "node(\"n2\")", "a = b"] {
+            assert_eq!(describe_target(&FaultSubject::name(name), Lang::En), name);
+        }
     }
 }

@@ -4,8 +4,8 @@
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Str};
 use crate::kernel::{ChunkedList, NoteRecord, OrderedMap, SimTime, Span};
-use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLossReason, RequestNote};
+use crate::wire::{FaultKind, Note};
 
 use super::committed_state::{ObjectChange, is_system_pod};
 use super::latency_histogram::LatencyHistogram;
@@ -193,7 +193,7 @@ impl Metrics {
                 self.roles.insert(member, (*term, *role, leader));
                 self.record_role(record.at, member, *role);
             }
-            Note::Fault { name: "election_trial", .. } => self.waits_for_followers = true,
+            Note::Fault { kind: FaultKind::ElectionTrial, .. } => self.waits_for_followers = true,
             Note::Applied(applied) => self.record_write(record.at, applied.revision),
             Note::Restored(restored) => self.revision = restored.revision,
             Note::Kernel(_)

@@ -3,12 +3,9 @@
 use crate::cluster::Cluster;
 use crate::kernel::{Event, EventId, NoteRecord, SimTime, Slot};
 use crate::wire::etcd::AlarmType;
-use crate::wire::{FaultEffect, Msg, Note};
+use crate::wire::{FaultEffect, FaultKind, FaultSubject, Msg, Note};
 
 use super::{FactId, Observation};
-
-/// The fault name under which the alarm is reported.
-pub const ETCD_FULL: &str = "etcd_full";
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct NoSpaceAlarm {
@@ -35,9 +32,9 @@ impl Observation {
         } else if self.alarm.raised.is_none() {
             self.alarm.raised = u32::try_from(self.facts.len()).ok().map(FactId);
             let note = Note::Fault {
-                name: ETCD_FULL,
+                kind: FaultKind::EtcdFull,
                 effect: FaultEffect::Harms,
-                target: "etcd".into(),
+                target: FaultSubject::AllMembers.into(),
                 actors: [].into(),
                 machines: [].into(),
                 pods: [].into(),

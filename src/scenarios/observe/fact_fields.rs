@@ -7,12 +7,15 @@ mod component_notes;
 mod etcd_restore_losses;
 mod network_rules;
 
+use std::sync::Arc;
+
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{
     ConditionStatus, Deployment, EndpointSlice, Kind, Node, Object, ObjectKey, Pod,
     PodDisruptionBudget, ReplicaSet, Resource, ResourceQuota, Str, Time, well_known_constants,
 };
 use crate::cluster::Directory;
+use crate::wire::{FaultKind, FaultSubject};
 
 use super::committed_state::ObjectChange;
 use super::facts::{Fact, FactKind};
@@ -29,23 +32,21 @@ pub struct FactFields {
     pub object: Option<(Kind, ObjectKey)>,
     /// Named values, in a fixed order.
     pub fields: Vec<(&'static str, String)>,
+    /// The kind and target of a fault, whose `fields` are only for display.
+    pub fault: Option<(FaultKind, Arc<FaultSubject>)>,
 }
 
 impl FactFields {
     fn new(name: &'static str) -> Self {
-        FactFields { what: name, object: None, fields: Vec::new() }
+        FactFields { what: name, object: None, fields: Vec::new(), fault: None }
     }
 
     fn for_change(name: &'static str, change: &ObjectChange) -> Self {
-        FactFields {
-            what: name,
-            object: Some((change.kind, change.key.clone())),
-            fields: Vec::new(),
-        }
+        FactFields::for_object(name, change.kind, &change.key)
     }
 
     fn for_object(name: &'static str, kind: Kind, key: &ObjectKey) -> Self {
-        FactFields { what: name, object: Some((kind, key.clone())), fields: Vec::new() }
+        FactFields { object: Some((kind, key.clone())), ..FactFields::new(name) }
     }
 
     fn with_field(mut self, name: &'static str, value: impl ToString) -> Self {
@@ -81,6 +82,7 @@ fn describe_change(change: &ObjectChange, now: Time) -> Vec<FactFields> {
                     ("source", event.source.component.to_string()),
                     ("count", event.count.to_string()),
                 ],
+                fault: None,
             }]
         }
         (None, Some(new)) => describe_creation(change, new),

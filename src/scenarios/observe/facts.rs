@@ -16,7 +16,7 @@ use crate::kernel::{
 };
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
-use crate::wire::{Msg, Note};
+use crate::wire::{FaultSubject, Msg, Note};
 
 use super::active_faults::UnresponsiveTracker;
 use super::api_call_boundaries::{request_id, response_id};
@@ -297,8 +297,10 @@ impl FactStore {
         {
             self.newest.insert(denial.object.clone(), id);
         }
-        if let Note::Fault { name: "set_metric", target, .. } = &record.note {
-            self.metrics.insert(target.split(" = ").next().unwrap_or_default().into(), id);
+        if let Note::Fault { target, .. } = &record.note
+            && let FaultSubject::Metric { name, .. } = &**target
+        {
+            self.metrics.insert(name.clone(), id);
         }
         if let Note::Fault { machines, effect, actors, pods, .. } = &record.note {
             self.active_faults.record_fault(id, record.at, *effect, actors, pods);

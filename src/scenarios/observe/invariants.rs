@@ -10,8 +10,8 @@
 
 use crate::api::{Kind, Object, Pod, Resource, Str, well_known_constants};
 use crate::kernel::{EventId, KernelNote, NoteRecord, OrderedMap, SharedMap, SimTime, Slot};
-use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::{FaultKind, Note};
 
 use super::committed_state::{CommittedState, ObjectChange};
 use super::raft_log_terms::LogTerms;
@@ -72,7 +72,7 @@ impl Invariants {
         {
             self.votes.remove(&vote);
         }
-        if let Note::Fault { name: "write_torn", .. } = &record.note
+        if let Note::Fault { kind: FaultKind::WriteTorn, .. } = &record.note
             && let Some(vote) = self.last_written.take()
         {
             self.votes.remove(&vote);

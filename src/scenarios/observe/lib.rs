@@ -101,7 +101,6 @@ pub use etcd_checks::{
     StoreBaseline,
 };
 pub use etcd_checks::{PropertyViolation, Situation};
-pub use etcd_nospace_alarm::ETCD_FULL;
 pub use etcd_operation_history::{EtcdctlHistory, EtcdctlOperation};
 pub use etcd_prefix_counts::{PrefixCounts, PrefixStats};
 pub use fact_fields::{

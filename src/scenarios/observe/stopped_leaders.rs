@@ -5,7 +5,7 @@
 
 use crate::cluster::{ActorRole, Configs, ElectionGroup};
 use crate::kernel::{KernelNote, SimTime, Slot, Span};
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::Observation;
 use super::invalidation_journal::JournalEntry;
@@ -65,7 +65,7 @@ impl Observation {
 
     pub(super) fn track_stopped_leaders(&mut self, at: SimTime, note: &Note) {
         // An election trial ends by pausing all members. That preserves its result, including the new leader.
-        if let Note::Fault { name: "trial_over", .. } = note {
+        if let Note::Fault { kind: FaultKind::TrialOver, .. } = note {
             self.pauses.timeouts.retain(|(group, _)| *group != ElectionGroup::Etcd);
         }
         let Note::Kernel(note) = note else { return };

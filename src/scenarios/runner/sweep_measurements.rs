@@ -3,7 +3,7 @@
 use crate::api::{Kind, Pod, PodPhase};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactKind, is_system_pod};
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::run::Run;
 
@@ -138,8 +138,9 @@ fn extract_observed_values(
 /// per trial.
 fn leaderless_times(run: &Run) -> Vec<u64> {
     let Some(observation) = run.seen() else { return Vec::new() };
-    let is_crash =
-        |kind: &FactKind| matches!(kind, FactKind::Noted(Note::Fault { name: "trial_crash", .. }));
+    let is_crash = |kind: &FactKind| {
+        matches!(kind, FactKind::Noted(Note::Fault { kind: FaultKind::TrialCrash, .. }))
+    };
     let crashes = observation.facts.iter().filter(|(_, fact)| is_crash(&fact.what));
     let crashes: Vec<SimTime> = crashes.map(|(_, fact)| fact.at).collect();
     let counts = |(since, span): &(SimTime, Span)| {

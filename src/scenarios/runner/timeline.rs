@@ -14,6 +14,7 @@ use crate::kernel::{SimTime, StableSort as _};
 use crate::observe::{Fact, FactId};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
+use crate::wire::FaultSubject;
 
 use super::action_journal::{CommandStarts, UserAction, UserActions};
 use super::checkpoints::Checkpoints;
@@ -55,8 +56,8 @@ pub struct TimeMarker {
     pub name: String,
     /// The bookmark name in the other language, the typed command of a `request` step, or empty.
     pub alias: String,
-    /// The step's target in scenario syntax, or empty.
-    pub target_text: String,
+    /// The step's target, which may be empty.
+    pub target: FaultSubject,
     /// The description.
     pub note: String,
 }
@@ -299,11 +300,7 @@ impl Timeline {
                     kind,
                     name: action.word().to_owned(),
                     alias: command.unwrap_or_default().to_owned(),
-                    target_text: if command.is_some() {
-                        String::new()
-                    } else {
-                        action.target_text()
-                    },
+                    target: if command.is_some() { FaultSubject::NONE } else { action.subject() },
                     note: note.to_owned(),
                 });
             }
@@ -311,25 +308,25 @@ impl Timeline {
         for (number, at) in self.known().bookmarks() {
             if let Some(bookmark) = plan.bookmarks.get(*number) {
                 let (name, note) = (bookmark.name.value.clone(), bookmark.note.clone());
-                let (kind, target) = (MarkKind::Bookmark, String::new());
+                let (kind, target) = (MarkKind::Bookmark, FaultSubject::NONE);
                 marks.push(TimeMarker {
                     at: *at,
                     kind,
                     name,
                     alias: bookmark.alias.clone(),
-                    target_text: target,
+                    target,
                     note,
                 });
             }
         }
         for (name, at) in &self.user_bookmarks {
-            let (name, target, note) = (name.clone(), String::new(), String::new());
+            let (name, target, note) = (name.clone(), FaultSubject::NONE, String::new());
             marks.push(TimeMarker {
                 at: *at,
                 kind: MarkKind::Own,
                 name,
                 alias: String::new(),
-                target_text: target,
+                target,
                 note,
             });
         }

@@ -9,7 +9,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{FactId, FactKind, Observation, is_system_pod};
 use crate::run::Run;
 use crate::scenario::steps::Action;
-use crate::wire::Note;
+use crate::wire::{FaultSubject, Note};
 
 /// The maximum number of written files to track.
 const WRITES_MAX: usize = 64;
@@ -95,10 +95,10 @@ pub fn written_files<'s>(run: &Run, observation: &'s Observation) -> Vec<Written
     // Keep only the latest write to each file.
     let mut latest: OrderedMap<(&ObjectKey, &str), FactId> = OrderedMap::new();
     for (id, fact) in observation.facts.faults() {
-        if let FactKind::Noted(Note::Fault { name: "write", target, pods, .. }) = &fact.what
-            && let Some((_, path)) = target.split_once(':')
+        if let FactKind::Noted(Note::Fault { target, pods, .. }) = &fact.what
+            && let FaultSubject::File { path, .. } = &**target
         {
-            latest.extend(pods.iter().map(|pod| ((pod, path), id)));
+            latest.extend(pods.iter().map(|pod| ((pod, path.as_str()), id)));
         }
     }
     latest

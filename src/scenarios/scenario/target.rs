@@ -6,6 +6,8 @@ use serde::Deserialize;
 
 use crate::scalar_types::ObjectRef;
 use crate::syntax_tree::spanned::Spanned;
+pub use crate::wire::Election;
+use crate::wire::{ClusterPart, FaultSubject};
 
 /// A machine, zone or component of the cluster.
 ///
@@ -44,28 +46,6 @@ pub enum FaultTarget {
     HostOf(Spanned<ObjectRef>),
 }
 
-/// Groups that elect a leader.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Election {
-    /// The etcd members, which elect a leader with Raft.
-    Etcd,
-    /// The schedulers, which elect a leader with a Lease.
-    Scheduler,
-    /// The controller managers, which elect a leader with a Lease.
-    ControllerManager,
-}
-
-impl fmt::Display for Election {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Election::Etcd => "etcd",
-            Election::Scheduler => "kube-scheduler",
-            Election::ControllerManager => "kube-controller-manager",
-        })
-    }
-}
-
 impl FaultTarget {
     /// Returns a narrower target, a single component of the machine, for use when shrinking a scenario.
     /// Returns `None` if there is no narrower target.
@@ -95,31 +75,37 @@ impl FaultTarget {
 
     /// Whether the target can only be resolved when the step runs.
     pub fn is_late(&self) -> bool {
-        matches!(self, FaultTarget::Leader(_) | FaultTarget::HostOf(_))
+        self.part().is_dynamic()
+    }
+
+    /// The target without its place in the file.
+    pub fn part(&self) -> ClusterPart {
+        match self {
+            FaultTarget::Node(name) => ClusterPart::Node(name.value.as_str().into()),
+            FaultTarget::Zone(name) => ClusterPart::Zone(name.value.as_str().into()),
+            FaultTarget::Outside => ClusterPart::Outside,
+            FaultTarget::ControlPlane(number) => ClusterPart::ControlPlane(number.value),
+            FaultTarget::Etcd(number) => ClusterPart::Etcd(number.value),
+            FaultTarget::Apiserver(number) => ClusterPart::Apiserver(number.value),
+            FaultTarget::Scheduler(number) => ClusterPart::Scheduler(number.value),
+            FaultTarget::ControllerManager(number) => ClusterPart::ControllerManager(number.value),
+            FaultTarget::Kubelet(name) => ClusterPart::Kubelet(name.value.as_str().into()),
+            FaultTarget::Runtime(name) => ClusterPart::Runtime(name.value.as_str().into()),
+            FaultTarget::Proxy(name) => ClusterPart::Proxy(name.value.as_str().into()),
+            FaultTarget::Leader(election) => ClusterPart::Leader(*election),
+            FaultTarget::HostOf(object) => ClusterPart::HostOf(object.to_string().into()),
+        }
+    }
+
+    /// The target as a fault's report names it.
+    pub fn subject(&self) -> FaultSubject {
+        FaultSubject::Part(self.part())
     }
 }
 
 impl fmt::Display for FaultTarget {
     /// Formats the target in scenario syntax.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            FaultTarget::Node(name) => write!(f, "node(\"{name}\")"),
-            FaultTarget::Zone(name) => write!(f, "zone(\"{name}\")"),
-            FaultTarget::Outside => f.write_str("outside"),
-            FaultTarget::ControlPlane(number) => write!(f, "control_plane({number})"),
-            FaultTarget::Etcd(number) => write!(f, "etcd({number})"),
-            FaultTarget::Apiserver(number) => write!(f, "apiserver({number})"),
-            FaultTarget::Scheduler(number) => write!(f, "scheduler({number})"),
-            FaultTarget::ControllerManager(number) => write!(f, "controller_manager({number})"),
-            FaultTarget::Kubelet(name) => write!(f, "kubelet(\"{name}\")"),
-            FaultTarget::Runtime(name) => write!(f, "runtime(\"{name}\")"),
-            FaultTarget::Proxy(name) => write!(f, "proxy(\"{name}\")"),
-            FaultTarget::Leader(Election::Etcd) => f.write_str("leader(etcd)"),
-            FaultTarget::Leader(Election::Scheduler) => f.write_str("leader(scheduler)"),
-            FaultTarget::Leader(Election::ControllerManager) => {
-                f.write_str("leader(controller_manager)")
-            }
-            FaultTarget::HostOf(object) => write!(f, "host_of(\"{object}\")"),
-        }
+        self.part().fmt(f)
     }
 }

@@ -8,7 +8,7 @@ use prova_observe::FactKind;
 use prova_runner::Run;
 use prova_scenario::settings;
 use prova_wire::setting_definition::SettingValue as _;
-use prova_wire::{FaultEffect, Note};
+use prova_wire::{FaultEffect, FaultKind, Note};
 
 /// The time that requests, work queues and timestamps in whole seconds add to a timer.
 const LATENCY: Span = Span::secs(3);
@@ -93,13 +93,13 @@ pub(super) fn max_length(run: &Run, wait: &Wait) -> Option<Span> {
     Some(length.scaled(11, 10) + LATENCY)
 }
 
-/// Whether a fault with this name has been injected more recently than any of its targets has recovered.
-fn is_in_effect(run: &Run, wanted: &str) -> bool {
+/// Whether a fault of this kind has been injected more recently than any of its targets has recovered.
+fn is_in_effect(run: &Run, wanted: FaultKind) -> bool {
     let mut targets = None;
     for (_, fact) in run.seen().unwrap().facts.iter() {
-        let FactKind::Noted(Note::Fault { name, effect, pods, .. }) = &fact.what else { continue };
-        let is_end = *effect == FaultEffect::Mends && name.starts_with("heal");
-        if *name == wanted {
+        let FactKind::Noted(Note::Fault { kind, effect, pods, .. }) = &fact.what else { continue };
+        let is_end = *effect == FaultEffect::Mends && *kind == FaultKind::Heal;
+        if *kind == wanted {
             targets = Some(pods.first());
         } else if is_end && targets == Some(pods.first()) {
             targets = None;
@@ -142,11 +142,11 @@ pub(super) fn false_claim(run: &Run, finished: &Run, phase: &Phase) -> Option<&'
     };
     let lacks_pods = |one: &Object| Some(active_pods(run, one)) < one.replicas();
     let claims: [(&str, &dyn Fn() -> bool); 12] = [
-        ("the registry does not answer", &|| is_in_effect(run, "image_pull_failure")),
-        ("the registry does not serve", &|| is_in_effect(run, "image_pull_failure")),
-        ("answers slowly", &|| is_in_effect(run, "slow_app")),
-        ("the program hangs", &|| is_in_effect(run, "hang")),
-        ("reports that it is not ready", &|| is_in_effect(run, "not_ready")),
+        ("the registry does not answer", &|| is_in_effect(run, FaultKind::ImagePullFailure)),
+        ("the registry does not serve", &|| is_in_effect(run, FaultKind::ImagePullFailure)),
+        ("answers slowly", &|| is_in_effect(run, FaultKind::SlowApp)),
+        ("the program hangs", &|| is_in_effect(run, FaultKind::Hang)),
+        ("reports that it is not ready", &|| is_in_effect(run, FaultKind::NotReady)),
         ("keeps restarting", &|| phase.until == finished.now() || fails_again(finished, run.now())),
         ("no controller manager leads", &|| has_no_leader(ElectionGroup::Controllers)),
         ("no scheduler leads", &|| has_no_leader(ElectionGroup::Scheduler)),

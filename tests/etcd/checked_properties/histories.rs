@@ -158,7 +158,7 @@ fn lease_may_end_early_only_by_revocation_or_clock_drift() {
 }
 
 fn add_clock_drift(harness: &mut CheckHarness, index: usize, millis: u64) {
-    harness.checks.on_fault(index, "clock_drift");
+    harness.checks.on_fault(index, prova_wire::FaultKind::ClockDrift);
     harness.update_member(index, |member| member.clock_ahead = Span::millis(millis));
 }
 

@@ -185,7 +185,7 @@ fn keys_of_a_lease_must_be_deleted_atomically() {
 #[test]
 fn checker_attributes_only_data_loss_violations_to_disk_rollback() {
     let forget = |harness: &mut CheckHarness| {
-        harness.checks.on_fault(1, "old_disk");
+        harness.checks.on_fault(1, prova_wire::FaultKind::OldDisk);
         harness.checks.on_restart(1);
         harness.update_member(1, |second| (second.term, second.log) = (0, Vec::new()));
     };

@@ -45,8 +45,8 @@ fn run_steps(members: u32, settings: &str, steps: &[(u32, &str)]) -> RunLog {
         if let FactKind::Noted(Note::Kubectl { command, outcome: Some(output) }) = &fact.what {
             let (Ok(output) | Err(output)) = output;
             lines.push((at, format!("{command} -> {output}")));
-        } else if let FactKind::Noted(Note::Fault { name, target, .. }) = &fact.what {
-            lines.push((at, format!("{name} {target}")));
+        } else if let FactKind::Noted(Note::Fault { kind, target, .. }) = &fact.what {
+            lines.push((at, format!("{} {target}", kind.name())));
         }
     }
     RunLog { lines, is_safe }

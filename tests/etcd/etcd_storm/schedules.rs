@@ -7,7 +7,7 @@ use prova_observe::FactKind;
 use prova_runner::{Run, RunOptions};
 use prova_scenario::source::InMemorySources;
 use prova_scenario::{Overrides, load};
-use prova_wire::Note;
+use prova_wire::{FaultKind, Note};
 
 /// Runs `steps` on several seeds, with etcd-1 leading from 10 s on; `expect` must hold in each.
 fn run_seeds(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
@@ -57,7 +57,9 @@ fn expect_last_get(failed: bool) -> String {
 fn stopped_members(run: &Run) -> Vec<String> {
     let facts = run.seen().expect("an observed run").facts.iter();
     let members = facts.filter_map(|(_, fact)| {
-        let FactKind::Noted(Note::Fault { name: "member_removed", target, .. }) = &fact.what else {
+        let FactKind::Noted(Note::Fault { kind: FaultKind::MemberRemoved, target, .. }) =
+            &fact.what
+        else {
             return None;
         };
         Some(target.to_string())

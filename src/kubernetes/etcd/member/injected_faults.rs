@@ -8,7 +8,7 @@ use crate::kernel::{DurationDistribution, EventId, OrderedMap, Purpose, SimTime,
 use crate::raft::MessageBody;
 use crate::wire::etcd::{EtcdTimer, PeerMessage};
 use crate::wire::step_reports::FaultOutcome;
-use crate::wire::{Cx, FaultEffect};
+use crate::wire::{Cx, FaultEffect, FaultKind};
 
 /// The random stream used for message duplication, message delays and torn writes.
 const FAULTS: Purpose = Purpose::named("etcd.faults");
@@ -143,7 +143,7 @@ impl Member {
             self.exit = Some(MemberExitReason::Fatal(BAD_CHECKSUM));
             FaultOutcome::Struck.report(cx, self.faults.origins.corrupt_disk);
         } else if self.disk.repair_wal() {
-            self.report_fault(cx, ("log_repaired", FaultEffect::Changes), None);
+            self.report_fault(cx, (FaultKind::LogRepaired, FaultEffect::Changes), None);
         }
     }
 

@@ -9,7 +9,7 @@ use super::{Member, host_index, timer_msg};
 use crate::kernel::{SimTime, Slot, Span};
 use crate::raft::{NodeId, ReadConfirmationMode};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
-use crate::wire::{Cx, FaultEffect};
+use crate::wire::{Cx, FaultEffect, FaultKind};
 
 /// A stream is closed after this long without a message.
 ///
@@ -146,7 +146,7 @@ impl Member {
             && !self.connections.has_warned
         {
             self.connections.has_warned = true;
-            self.report_fault(cx, ("clock_warning", FaultEffect::Changes), None);
+            self.report_fault(cx, (FaultKind::ClockWarning, FaultEffect::Changes), None);
         }
     }
 

@@ -7,7 +7,7 @@ use crate::kernel::KernelNote;
 use crate::raft::NodeId;
 use crate::wire::etcd::EtcdTimer;
 use crate::wire::step_reports::FaultOutcome;
-use crate::wire::{Cx, FaultEffect, Note};
+use crate::wire::{Cx, FaultEffect, FaultKind, FaultSubject, Note};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MemberExitReason {
@@ -61,22 +61,22 @@ impl Member {
     #[cold]
     fn exit_process(&mut self, cx: &mut Cx<'_>, exit: MemberExitReason) {
         self.exit = Some(exit);
-        let (name, reason) = match exit {
-            MemberExitReason::Stopped => ("member_stopped", None),
-            MemberExitReason::Trial => ("trial_crash", None),
-            MemberExitReason::TornWrite => ("write_torn", None),
+        let (kind, reason) = match exit {
+            MemberExitReason::Stopped => (FaultKind::MemberStopped, None),
+            MemberExitReason::Trial => (FaultKind::TrialCrash, None),
+            MemberExitReason::TornWrite => (FaultKind::WriteTorn, None),
             // If restoring an old copy of the disk lost data from this term, the panic is a result of that
             // injected fault and is not a bug.
             MemberExitReason::Panic(reason)
                 if Some(self.node.term()) > self.faults.forgotten_term =>
             {
-                ("member_panicked", Some(reason))
+                (FaultKind::MemberPanicked, Some(reason))
             }
             MemberExitReason::Fatal(reason) | MemberExitReason::Panic(reason) => {
-                ("member_exited", Some(reason))
+                (FaultKind::MemberExited, Some(reason))
             }
         };
-        self.report_fault(cx, (name, FaultEffect::Silences), reason);
+        self.report_fault(cx, (kind, FaultEffect::Silences), reason);
         let slot = cx.me();
         cx.note(|| KernelNote::Crashed(slot).into());
         cx.switch(slot, false);
@@ -85,7 +85,7 @@ impl Member {
     /// Exits after the member learns of its removal from the log or from a peer.
     pub(super) fn exit_after_removal(&mut self, cx: &mut Cx<'_>) {
         self.crash();
-        self.report_fault(cx, ("member_removed", FaultEffect::Silences), None);
+        self.report_fault(cx, (FaultKind::MemberRemoved, FaultEffect::Silences), None);
         let slot = cx.me();
         cx.note(|| KernelNote::Crashed(slot).into());
     }
@@ -94,17 +94,19 @@ impl Member {
     pub(super) fn report_fault(
         &self,
         cx: &mut Cx<'_>,
-        (name, effect): (&'static str, FaultEffect),
+        (kind, effect): (FaultKind, FaultEffect),
         reason: Option<&str>,
     ) {
         let (slot, number) = (cx.me(), self.host_number());
+        let member = FaultSubject::Name(arcstr::format!("etcd-{number}"));
+        let target = match reason {
+            Some(reason) => member.with_detail(reason),
+            None => member,
+        };
         cx.note(|| Note::Fault {
-            name,
+            kind,
             effect,
-            target: match reason {
-                Some(reason) => arcstr::format!("etcd-{number} ({reason})"),
-                None => arcstr::format!("etcd-{number}"),
-            },
+            target: target.into(),
             actors: [slot].into(),
             machines: [].into(),
             pods: [].into(),

@@ -21,7 +21,7 @@ use crate::observe::{CommittedState, FactKind, Observation, loss_reason_name};
 use crate::runner::{Run, Variation};
 use crate::scenario::plan::APPLY_AT;
 use crate::ui_texts::Lang;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::corrections::{Corrector, open_ports};
 use super::scope::Scope;
@@ -277,7 +277,7 @@ impl Collector<'_> {
         let is_own =
             |pod: &ObjectKey| top_level_owner(self.run, (Kind::Pod, pod.clone())) == *workload;
         self.observation.facts.iter().any(|(_, fact)| {
-            matches!(&fact.what, FactKind::Noted(Note::Fault { name: "memory_leak", pods, .. })
+            matches!(&fact.what, FactKind::Noted(Note::Fault { kind: FaultKind::MemoryLeak, pods, .. })
                 if pods.iter().any(is_own))
         })
     }

@@ -10,8 +10,8 @@ use crate::observe::{FactId, FactKind, Observation};
 use crate::runner::Run;
 use crate::scenario::schema::Traffic;
 use crate::scenario::steps::Action;
-use crate::wire::Note;
 use crate::wire::traffic_client_messages::RateCurve;
+use crate::wire::{FaultSubject, Note};
 
 /// How many seconds to look back for the start of an increase or decrease in load. This value is specific to
 /// Prova.
@@ -112,10 +112,8 @@ impl ClientLoad {
             if let FactKind::Noted(Note::Kernel(note)) = &fact.what {
                 self.clients.iter_mut().for_each(|client| client.record(fact.at, note));
             }
-            let FactKind::Noted(Note::Fault { name: "load_change", target, .. }) = &fact.what
-            else {
-                continue;
-            };
+            let FactKind::Noted(Note::Fault { target, .. }) = &fact.what else { continue };
+            let FaultSubject::Client(target) = &**target else { continue };
             let mut clients = self.clients.iter_mut();
             let Some(client) = clients.find(|client| client.name == target.as_str()) else {
                 continue;

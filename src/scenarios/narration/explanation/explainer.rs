@@ -12,7 +12,7 @@ use crate::observe::{CommittedState, Fact, FactId, FactKind, ObjectChange, Obser
 use crate::runner::Run;
 use crate::simulation_texts::{Key, Lang};
 use crate::wire::decision_reasons::DecisionReason;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::finding::{Finding, FindingLevel};
 
@@ -206,8 +206,8 @@ impl<'r> Explainer<'r> {
         self.notes_except_requests(before).find(|(_, note)| matches(note)).map(|(id, _)| id)
     }
 
-    pub(super) fn named_fault(&self, before: FactId, wanted: &str) -> Option<FactId> {
-        self.latest_note(before, |note| matches!(note, Note::Fault { name, .. } if *name == wanted))
+    pub(super) fn latest_fault(&self, before: FactId, wanted: FaultKind) -> Option<FactId> {
+        self.latest_note(before, |note| matches!(note, Note::Fault { kind, .. } if *kind == wanted))
     }
 
     pub(super) fn latest_change(
@@ -270,14 +270,14 @@ impl<'r> Explainer<'r> {
 
     /// The time at which a fault of a pod last ended, if that was after `since`.
     pub(super) fn pod_recovery(&self, pod: &ObjectKey, since: SimTime) -> Option<SimTime> {
-        self.pod_fault(pod, &["heal"], (since, self.now)).map(|id| self.time_of(id))
+        self.pod_fault(pod, &[FaultKind::Heal], (since, self.now)).map(|id| self.time_of(id))
     }
 
-    /// The latest fault with one of these names that hit a pod in a period.
+    /// The latest fault with one of these kinds that hit a pod in a period.
     pub(super) fn pod_fault(
         &self,
         pod: &ObjectKey,
-        names: &[&str],
+        kinds: &[FaultKind],
         (from, to): (SimTime, SimTime),
     ) -> Option<FactId> {
         let searched = searched_ids(self.end());
@@ -285,8 +285,8 @@ impl<'r> Explainer<'r> {
         let mut recent =
             faults.take_while(|(id, fact)| searched.contains(&id.0) && fact.at >= from);
         let found = recent.find(|(_, fact)| {
-            matches!(&fact.what, FactKind::Noted(Note::Fault { name, pods, .. })
-                if fact.at <= to && names.contains(name) && pods.contains(pod))
+            matches!(&fact.what, FactKind::Noted(Note::Fault { kind, pods, .. })
+                if fact.at <= to && kinds.contains(kind) && pods.contains(pod))
         });
         found.map(|(id, _)| id)
     }

@@ -7,14 +7,16 @@
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{KernelNote, Slot};
 use crate::observe::{FactId, FactKind};
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::Finding;
 use super::explainer::Explainer;
 
 /// The exits that an etcd member reports itself, each with the faults that ask for it.
-const REQUESTED_EXITS: [(&str, &[&str]); 2] =
-    [("member_stopped", &["stop_member", "shut_down"]), ("write_torn", &["torn_write"])];
+const REQUESTED_EXITS: [(FaultKind, &[FaultKind]); 2] = [
+    (FaultKind::MemberStopped, &[FaultKind::StopMember, FaultKind::ShutDown]),
+    (FaultKind::WriteTorn, &[FaultKind::TornWrite]),
+];
 
 /// The recorded causes of the first `count` findings to arise. Empty if fewer findings have recorded causes.
 pub(super) fn earliest_causes<'f>(
@@ -56,15 +58,15 @@ impl Explainer<'_> {
         if self.fact(stop)?.actor != slot {
             return Some(stop);
         }
-        let Note::Fault { name: exit, .. } = self.note(stop)? else { return None };
-        let (_, requests) = REQUESTED_EXITS.iter().find(|(name, _)| name == exit)?;
+        let Note::Fault { kind: exit, .. } = self.note(stop)? else { return None };
+        let (_, requests) = REQUESTED_EXITS.iter().find(|(kind, _)| kind == exit)?;
 
         // The first request since the process started is the one that it acted on.
         let life = self.notes(stop).take_while(
             |(_, note)| !matches!(note, Note::Kernel(KernelNote::Restarted(other)) if *other == slot),
         );
         let requested = life.filter(|(_, note)| {
-            matches!(note, Note::Fault { name, actors, .. } if requests.contains(name) && actors.contains(&slot))
+            matches!(note, Note::Fault { kind, actors, .. } if requests.contains(kind) && actors.contains(&slot))
         });
         requested.last().map(|(id, _)| id)
     }
@@ -101,10 +103,10 @@ impl Explainer<'_> {
     pub(super) fn daemon_fault(&self, runtime: Slot) -> Option<FactId> {
         let mut first = None;
         for (id, note) in self.notes_except_requests(self.end()) {
-            let Note::Fault { name, effect, actors, .. } = note else { continue };
+            let Note::Fault { kind, effect, actors, .. } = note else { continue };
             if *effect == FaultEffect::Mends && actors.contains(&runtime) {
                 break;
-            } else if *name == "crash" && actors.contains(&runtime) {
+            } else if *kind == FaultKind::Crash && actors.contains(&runtime) {
                 first = Some(id);
             }
         }

@@ -52,8 +52,8 @@ use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::ComponentMessage;
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
-use crate::wire::Note;
 use crate::wire::recorded_command::{CommandTool, RecordedCommand};
+use crate::wire::{FaultKind, Note};
 
 use elections::Elections;
 use entries::ShownLines;
@@ -238,8 +238,10 @@ impl Story {
         let lang = self.lang;
         match fact.fields.what {
             "kubectl" => self.on_command(fact),
-            "fault" if fact.field("name") == "load_change" => self.timeline.last_step = fact.at,
-            "fault" => self.add_step(fact, &describe_target(fact.field("target"), lang)),
+            "fault" => match &fact.fields.fault {
+                Some((FaultKind::LoadChange, _)) | None => self.timeline.last_step = fact.at,
+                Some((_, target)) => self.add_step(fact, &describe_target(target, lang)),
+            },
             "bookmark" => self.reached_bookmarks.push((fact.at, fact.field("name").to_owned())),
             "hand.set-up" | "hand.first-table" => self.start_up.on_manual_setup(fact.at),
             what if what.starts_with("hand.") => self.add_own_line(fact, fact.field("machine")),

@@ -309,10 +309,13 @@ fn first_key(txn: &TxnRequest) -> &str {
 mod tests {
     use super::*;
     use crate::observe::etcd_checks::TrackedMember;
+    use crate::wire::FaultKind;
 
     #[test]
     fn stale_lease_read_is_exempt_only_after_a_monotonic_clock_fault() {
-        for (fault, exemption) in [("clock_jump", None), ("monotonic_stall", Some("lease"))] {
+        for (fault, exemption) in
+            [(FaultKind::ClockJump, None), (FaultKind::MonotonicStall, Some("lease"))]
+        {
             let (lease_reads, views) = (Some("lease"), vec![TrackedMember::default()]);
             let mut checks = EtcdChecks { lease_reads, views, ..EtcdChecks::default() };
             checks.on_fault(0, fault);
@@ -327,7 +330,7 @@ mod tests {
                 .violations()
                 .iter()
                 .find(|violation| violation.evidence == Evidence::StaleAnswer);
-            assert_eq!(stale.map(|violation| violation.excuse), Some(exemption), "{fault}");
+            assert_eq!(stale.map(|violation| violation.excuse), Some(exemption), "{fault:?}");
         }
     }
 }

@@ -5,7 +5,7 @@ use crate::etcd::Member;
 use crate::kernel::{DropReason, Event, EventId, KernelNote, NoteRecord, Slot};
 use crate::raft::{MessageBody, Position, VoteKind};
 use crate::wire::etcd::{EtcdIn, EtcdRequest};
-use crate::wire::{FaultEffect, Msg, Note};
+use crate::wire::{FaultEffect, FaultKind, FaultSubject, Msg, Note};
 
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
@@ -13,21 +13,6 @@ use crate::observe::invalidation_journal::JournalEntry;
 use super::EtcdChecks;
 use super::member_state::InspectMember as _;
 use super::reference_store::StoreBaseline;
-
-/// The name of the fault that silently loses synced data. No other disk fault can explain a violation,
-/// because a member exits if its disk is corrupt and rejoins with a new ID if its disk is lost.
-const OLD_DISK: &str = "old_disk";
-
-/// The clock faults, each with its trace name when it affects the monotonic clock, which etcd uses for
-/// leases.
-const CLOCK_FAULTS: [(&str, &str); 3] = [
-    ("clock_drift", "clock_drift"),
-    ("clock_jump", "monotonic_jump"),
-    ("clock_jump", "monotonic_stall"),
-];
-
-/// The fault name that a member reports where real etcd would panic.
-const PANICKED: &str = "member_panicked";
 
 impl Observation {
     /// Enables the full etcd property checks, replacing the lightweight checks on Raft notes.
@@ -69,7 +54,9 @@ impl Observation {
 impl EtcdChecks {
     /// Whether the fault violates the assumptions of Raft or leases.
     pub fn is_outside_fault_model(fault: &str) -> bool {
-        fault == OLD_DISK || CLOCK_FAULTS.iter().any(|(keyword, _)| *keyword == fault)
+        [FaultKind::OldDisk, FaultKind::ClockDrift, FaultKind::ClockJump]
+            .map(FaultKind::name)
+            .contains(&fault)
     }
 
     /// Uses the member with the highest applied index as the new baseline.
@@ -173,31 +160,37 @@ impl EtcdChecks {
             self.results.fork = None;
             self.reset_from_cluster(world, record.event);
         }
-        let Note::Fault { name, effect, actors, target, .. } = &record.note else { return false };
+        let Note::Fault { kind, effect, actors, target, .. } = &record.note else { return false };
         if *effect != FaultEffect::Changes {
             (self.last_fault, self.served) = (record.at, (false, false));
             self.samples.sent_before_fault = self.samples.sent;
         }
         for index in actors.iter().filter_map(|slot| index_of(*slot)) {
-            self.on_fault(index, name);
-            if *name == PANICKED {
-                let reason = target.split_once(" (").and_then(|(_, rest)| rest.strip_suffix(')'));
-                self.on_panic(index, reason.unwrap_or(target));
+            self.on_fault(index, *kind);
+            if *kind == FaultKind::MemberPanicked
+                && let FaultSubject::Detailed { detail, .. } = &**target
+            {
+                self.on_panic(index, detail);
             }
         }
         true
     }
 
-    pub fn on_fault(&mut self, index: usize, name: &'static str) {
+    pub fn on_fault(&mut self, index: usize, kind: FaultKind) {
         let Some(view) = self.views.get_mut(index) else { return };
         // The disk may have been replaced while the member was down.
         view.restarted |= view.is_down;
-        if name.starts_with(OLD_DISK) {
-            view.disk_fault = Some(OLD_DISK);
-        } else if let Some((keyword, _)) =
-            CLOCK_FAULTS.iter().find(|(_, trace_name)| *trace_name == name)
-        {
-            view.clock_fault = Some(keyword);
+        // Only an old disk silently loses synced data. A member exits if its disk is corrupt, and rejoins with
+        // a new ID if its disk is lost.
+        if matches!(kind, FaultKind::OldDisk | FaultKind::OldDiskRestored) {
+            view.disk_fault = Some(FaultKind::OldDisk.name());
+        }
+
+        // etcd's leases use the monotonic clock, so a jump of the wall clock alone explains nothing.
+        let is_jump = matches!(kind, FaultKind::MonotonicJump | FaultKind::MonotonicStall);
+        if is_jump || kind == FaultKind::ClockDrift {
+            let step = if is_jump { FaultKind::ClockJump } else { kind };
+            view.clock_fault = Some(step.name());
             self.has_uneven_ticks = true;
         }
     }

@@ -1,15 +1,17 @@
 //! Converts the notes that components emit into structured fields for traces and narration.
 
+use std::sync::Arc;
+
 use crate::api::{Kind, Str};
 use crate::cluster::Directory;
 use crate::kernel::KernelNote;
-use crate::wire::Note;
 use crate::wire::etcd::member_number;
 use crate::wire::manual_deployment_messages::ManualAction;
 use crate::wire::observer_notes::{
     AuthFailureDetails, RaftNote, RaftRole, RequestLossReason, RequestNote,
 };
 use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
+use crate::wire::{FaultKind, FaultSubject, Note};
 
 use super::{FactFields, cloud_machines, etcd_restore_losses, network_rules};
 
@@ -63,7 +65,7 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
         }
         Note::Denied(denial) => describe_denial(denial),
         Note::Warned(text) => FactFields::new("access.warned").with_field("message", text),
-        Note::Fault { name, target, .. } => describe_fault(name, target),
+        Note::Fault { kind, target, .. } => describe_fault(*kind, target),
         Note::Restored(restored) => etcd_restore_losses::describe_restore(restored),
         Note::Bookmark(name) => FactFields::new("bookmark").with_field("name", name),
         Note::Raft(_)
@@ -81,14 +83,18 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
 
 /// The trace fields of a fault. Programs that read a trace match `name` against `crash` and `recover`, so the special
 /// cases of those faults keep these names and are distinguished by `variant`.
-fn describe_fault(name: &str, target: &str) -> FactFields {
-    let fields =
-        |name: &str| FactFields::new("fault").with_field("name", name).with_field("target", target);
-    match name {
-        "off_from_start" => fields("crash").with_field("variant", name),
-        "joining" => fields("recover").with_field("variant", name),
-        _ => fields(name),
-    }
+fn describe_fault(kind: FaultKind, target: &Arc<FaultSubject>) -> FactFields {
+    let general = if kind == FaultKind::OffFromStart {
+        FaultKind::Crash
+    } else if kind == FaultKind::Joining {
+        FaultKind::Recover
+    } else {
+        kind
+    };
+    let mut fields =
+        FactFields::new("fault").with_field("name", general.name()).with_field("target", target);
+    fields.fault = Some((kind, Arc::clone(target)));
+    if general == kind { fields } else { fields.with_field("variant", kind.name()) }
 }
 
 fn describe_lost_request(request: &RequestNote, directory: &Directory) -> FactFields {

@@ -6,7 +6,7 @@
 use crate::api::omitted_values::has_same_content;
 use crate::api::{Kind, Object, ObjectKey, Time};
 use crate::kernel::{OrderedMap, SimTime};
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::{Fact, FactId, FactKind, FactStore};
 
@@ -133,7 +133,7 @@ impl FactStore {
         for fact in std::mem::take(&mut pruned.recent) {
             let id = FactId(pruned.first);
             pruned.first = pruned.first.saturating_add(1);
-            if let FactKind::Noted(Note::Fault { name: "write", pods, .. }) = &fact.what {
+            if let FactKind::Noted(Note::Fault { kind: FaultKind::Write, pods, .. }) = &fact.what {
                 pods.iter().for_each(|pod| pruned.retain_storage_of(pod));
             }
             let is_needed = is_needed_by_verdict(&fact, pruned.since);

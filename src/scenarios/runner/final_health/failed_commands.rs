@@ -8,7 +8,7 @@ use crate::api::command_failure::ErrorDetail;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommandRun, FactId, FactKind, Observation};
 use crate::wire::recorded_command::CommandTool;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::{ControlPlaneOutage, control_plane_outage};
 
@@ -38,12 +38,12 @@ pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDet
     };
     let mut failures: OrderedMap<FactId, (CommandFailure, &[ErrorDetail])> = OrderedMap::new();
     for (id, fact) in observation.facts.iter() {
-        let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what
+        let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, kind, .. }) = &fact.what
         else {
             continue;
         };
         // A restore completes when the missing machines come back.
-        let is_done = *name == "snapshot_minority"
+        let is_done = *kind == FaultKind::SnapshotMinority
             && control_plane_outage(run) != Some(ControlPlaneOutage::Writes);
         if !is_done {
             failures.insert(id, (CommandFailure::Step(id), &[]));

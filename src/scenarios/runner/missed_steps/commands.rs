@@ -24,7 +24,7 @@ use crate::scenario::steps::{Action, FaultDescription, fault_description};
 use crate::verdict::Untested;
 use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 use crate::wire::step_reports::CommandEnding;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultSubject, Note};
 
 use super::absent_targets::{awaits_unknown_deletion, names_unknown_revision};
 use super::{
@@ -46,7 +46,7 @@ pub(super) struct CommandLog<'r> {
     observation: &'r Observation,
     commands: OrderedMap<EventId, Command<'r>>,
     /// The failed operations on snapshots and encryption, with their targets.
-    failures: OrderedMap<EventId, (&'static FaultDescription, &'r str)>,
+    failures: OrderedMap<EventId, (&'static FaultDescription, &'r FaultSubject)>,
     expected: Vec<&'r CommandOutputPredicate>,
 }
 
@@ -103,11 +103,11 @@ impl<'r> CommandLog<'r> {
     pub(super) fn new(run: &'r Run, observation: &'r Observation) -> CommandLog<'r> {
         let (mut commands, mut failures) = (OrderedMap::new(), OrderedMap::new());
         for (_, fact) in observation.facts.iter() {
-            if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, target, .. }) =
+            if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, kind, target, .. }) =
                 &fact.what
-                && let Some(description) = fault_description(name)
+                && let Some(description) = fault_description(*kind)
             {
-                failures.insert(fact.event, (description, target.as_str()));
+                failures.insert(fact.event, (description, &**target));
             }
         }
         for CommandRun { start, command, answer } in observation.command_runs() {
@@ -164,7 +164,11 @@ impl<'r> CommandLog<'r> {
             self.failures.range(executed.events.clone()).filter(|_| !expects_health)
         {
             let text = |lang| {
-                in_step(Some(step), description.text.fill(lang, &[("target", target)]), lang)
+                in_step(
+                    Some(step),
+                    description.text.fill(lang, &[("target", target.to_string())]),
+                    lang,
+                )
             };
             remarks.push(Untested::new(MissReason::Refused.code(), text).at(step.action.span));
         }

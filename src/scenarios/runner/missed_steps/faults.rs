@@ -20,7 +20,6 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Action;
 use crate::wire::step_reports::FaultOutcome;
 
-use super::preconditions::is_dynamic;
 use super::{ExecutedStep, Miss, MissReason};
 
 /// The outcome that counts among those reported before `end`, and so early enough for an effect to be seen.
@@ -70,7 +69,7 @@ fn covers_unknown_survivor(step: &PlannedStep, run: &Run) -> bool {
     let steps = &run.plan().steps;
     let follows_dynamic_fault = steps.iter().any(|earlier| {
         let action = &earlier.action.value;
-        earlier.at < step.at && is_fault(action) && is_dynamic(&action.target_text())
+        earlier.at < step.at && is_fault(action) && action.subject().is_dynamic()
     });
 
     let is_twin_that_struck = |executed: &ExecutedStep| {

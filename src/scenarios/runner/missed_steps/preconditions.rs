@@ -19,9 +19,10 @@ use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::remove_manifest::RemoveManifest;
 use crate::scenario::steps::untaint::Untaint;
-use crate::scenario::steps::{Action, StepEffect};
+use crate::scenario::steps::{Action, StepCondition, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
+use crate::wire::FaultSubject;
 
 use super::{Miss, MissReason, spelling};
 
@@ -40,11 +41,6 @@ fn require(holds: bool, reason: MissReason, name: impl ToString) -> Checked {
     if holds { Ok(()) } else { Err(Miss::new(reason, name)) }
 }
 
-/// Whether a target is resolved only when its step runs, so that the scenario's author cannot know the process.
-pub(super) fn is_dynamic(target: &str) -> bool {
-    target.starts_with("leader(") || target.starts_with("host_of(")
-}
-
 fn nonzero(field: &str, amount: impl Into<u64>) -> Checked {
     require(amount.into() > 0, MissReason::Zero, field)
 }
@@ -60,7 +56,7 @@ impl Preconditions<'_> {
         // A fault with a duration of zero has no effect. A crash is the exception, because it still restarts
         // the process.
         if let StepEffect::Begins { what, lasting: Some(duration), .. } = action.effect()
-            && what != "crash"
+            && what != StepCondition::Down
             && duration.0.is_zero()
         {
             return Some(Miss::new(MissReason::Zero, "for"));
@@ -191,9 +187,9 @@ impl Preconditions<'_> {
             else {
                 return matches!(step.action.value, Action::ElectionTrial(_));
             };
-            what == ended && (target.is_empty() || affected == target || is_dynamic(&affected))
+            what == ended && (target.is_empty() || affected == target || affected.is_dynamic())
         };
-        let name = if target.is_empty() { "*" } else { target.as_str() };
+        let name = if target.is_empty() { &FaultSubject::WholeNetwork } else { &target };
         require(self.earlier.iter().any(begins), MissReason::NothingToEnd, name)
     }
 

@@ -12,7 +12,7 @@ use crate::scenario::faults::image_pull_failure::ImagePullFailure;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::steps::Action;
 use crate::verdict::Untested;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::{Miss, MissReason};
 
@@ -55,7 +55,10 @@ pub(super) fn find_unused_in_step(
     }
     let has_begun = |(_, fact): (_, &Fact)| {
         fact.at >= step.at
-            && matches!(&fact.what, FactKind::Noted(Note::Fault { name, .. }) if *name == action.word())
+            && matches!(
+                &fact.what,
+                FactKind::Noted(Note::Fault { kind: FaultKind::ElectionTrial, .. })
+            )
     };
     let has_missed =
         matches!(action, Action::ElectionTrial(_)) && !observation.facts.iter().any(has_begun);

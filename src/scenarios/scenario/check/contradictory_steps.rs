@@ -7,7 +7,8 @@ use crate::kernel::{OrderedMap, StableSort as _};
 use crate::schema::Step;
 use crate::simulation_texts::diagnostics::{SecondaryLabel, contradictions};
 use crate::source::Span;
-use crate::steps::{Action, StepEffect};
+use crate::steps::{Action, StepCondition, StepEffect};
+use crate::wire::FaultSubject;
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
@@ -32,16 +33,11 @@ fn invalidates_etcd_member(action: &Action) -> bool {
     })
 }
 
-/// Whether a target is resolved when its step runs, so that two steps with it may affect different processes.
-fn is_dynamic(target: &str) -> bool {
-    target.starts_with("leader(") || target.starts_with("host_of(")
-}
-
 /// Checks the steps for contradictions in time order.
 pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'_>) {
     let mut ordered: Vec<&Step> = steps.iter().collect();
     ordered.stable_sort_by_key(|step| step.at.value);
-    let mut active: OrderedMap<(&'static str, String), OpenFault> = OrderedMap::new();
+    let mut active: OrderedMap<(StepCondition, FaultSubject), OpenFault> = OrderedMap::new();
     let invalidates = steps.iter().any(|step| invalidates_etcd_member(&step.action.value));
     for step in ordered {
         let now = step.at.value.0.as_nanos();
@@ -56,13 +52,13 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                     && runs(old)
                     && !(is_drain && old.is_cordon)
                     && !key.1.is_empty()
-                    && !is_dynamic(&key.1)
+                    && !key.1.is_dynamic()
                 {
                     let first = check.location(old.span);
                     let diagnostic =
                         Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.location(span))
                             .arg("what", word)
-                            .arg("whom", key.1.as_str())
+                            .arg("whom", key.1.to_string().as_str())
                             .also(first, SecondaryLabel::FirstHere);
                     check.push_diagnostic(diagnostic);
                 }
@@ -71,22 +67,23 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                 active.insert(key, OpenFault { span, ends, is_cordon });
             }
             StepEffect::Ends { what, target } => {
-                let matches =
-                    |key: &(&str, String)| key.0 == what && (target.is_empty() || key.1 == target);
+                let matches = |key: &(StepCondition, FaultSubject)| {
+                    key.0 == what && (target.is_empty() || key.1 == target)
+                };
                 let hit = active
                     .iter()
                     .any(|(key, old)| matches(key) && old.ends.is_none_or(|end| end > now));
                 // The leader at the time of the crash is known only at run time.
-                let is_uncertain = active.keys().any(|key| key.0 == what && is_dynamic(&key.1));
+                let is_uncertain = active.keys().any(|key| key.0 == what && key.1.is_dynamic());
                 // An etcd member that was excluded from the cluster may be started twice: the first attempt
                 // fails, and the second starts it as a new member.
-                let is_uncertain = is_uncertain || what == "crash" && invalidates;
+                let is_uncertain = is_uncertain || what == StepCondition::Down && invalidates;
                 // An unknown name is reported separately.
-                let unknown = what == "partition"
+                let unknown = what == StepCondition::UntilHealed
                     && !target.is_empty()
-                    && !check.inventory.faults.contains(&target);
+                    && !check.inventory.faults.contains(&target.to_string());
                 if !hit && !is_uncertain && !unknown {
-                    let named = PlaceholderValue::from(target.as_str());
+                    let named = PlaceholderValue::from(target.to_string().as_str());
                     let all = PlaceholderValue::from(contradictions::ImplicitTarget::NetworkFaults);
                     let never =
                         Diagnostic::warning(&contradictions::NEVER_BEGUN, check.location(span));

@@ -8,6 +8,7 @@ use crate::scalar_types::Duration;
 use crate::steps::{Action, FaultDescription};
 use crate::wire::node_machine_messages::RuntimeFault;
 use crate::wire::step_reports::FaultOutcome;
+use crate::wire::{ClusterPart, FaultSubject};
 
 use super::{MemberFaultEnding, StepContext};
 
@@ -79,12 +80,16 @@ impl FaultEnding {
             FaultEnding::Heal(id) => {
                 // An earlier `heal` step may already have cleared the fault.
                 let Some(cut) = cx.active.cuts.remove(&id) else { return };
-                cx.report_fault(description, cut.name.unwrap_or(cut.between), &[]);
+                cx.report_fault(description, cut.name.map_or(cut.between, FaultSubject::name), &[]);
                 cx.sim.intervene(Slot::OUTSIDE, intervention::HEAL_LINK);
                 cx.sim.heal(id);
             }
             FaultEnding::Disk(member, fsync) => {
-                cx.report_fault(description, format!("etcd({})", member + 1), &[]);
+                cx.report_fault(
+                    description,
+                    FaultSubject::Part(ClusterPart::Etcd(member + 1)),
+                    &[],
+                );
                 cx.set_fsync(member, fsync);
             }
             FaultEnding::More(event, slot, fault) => {
@@ -96,13 +101,21 @@ impl FaultEnding {
                     return cx.deferred.push((SHUTDOWN_POLL_INTERVAL, retry));
                 }
                 let PendingShutdown { node, slots, duration, .. } = shutdown;
-                cx.report_fault(description, format!("node(\"{node}\")"), &slots);
+                cx.report_fault(
+                    description,
+                    FaultSubject::Part(ClusterPart::Node(node.into())),
+                    &slots,
+                );
                 slots.iter().for_each(|slot| cx.crash(*slot));
                 cx.schedule_end(duration, &recover::RECOVERED, FaultEnding::Start(slots));
             }
             FaultEnding::Runtime(slot, fault) => {
                 let event = if let RuntimeFault::Behave { pod, .. } = &fault {
-                    cx.tell_of_pods(description, format!("pod/{}", pod.name), vec![pod.clone()])
+                    cx.tell_of_pods(
+                        description,
+                        FaultSubject::name(format!("pod/{}", pod.name)),
+                        vec![pod.clone()],
+                    )
                 } else {
                     cx.report_fault(description, cx.describe_slots(&[slot]), &[slot])
                 };

@@ -8,6 +8,7 @@ use crate::scalar_types::Duration;
 use crate::steps::FaultDescription;
 use crate::steps::election_trial::ElectionTrial;
 use crate::target::FaultTarget;
+use crate::wire::FaultSubject;
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 use crate::wire::step_reports::FaultOutcome;
 
@@ -126,8 +127,9 @@ impl StepContext<'_> {
         if let Some(target) = target.filter(|_| slots.is_empty()) {
             return self.report_fault_on(description, target);
         }
-        let target = if target.is_some() { self.describe_slots(&slots) } else { "etcd".to_owned() };
-        self.report_fault(description, format!("{target} ({detail})"), &slots);
+        let target =
+            if target.is_some() { self.describe_slots(&slots) } else { FaultSubject::AllMembers };
+        self.report_fault(description, target.with_detail(detail), &slots);
         slots
     }
 
@@ -217,10 +219,9 @@ impl MemberFaultEnding {
             MemberFaultEnding::Heal(number) => {
                 // An earlier `heal` step may already have cleared the fault.
                 let slots = cx.clear_member_faults(|fault| fault.number == number);
-                let names: Vec<String> =
-                    slots.iter().map(|slot| cx.describe_slots(&[*slot])).collect();
+                let names = slots.iter().map(|slot| cx.describe_slots(&[*slot])).collect();
                 if !slots.is_empty() {
-                    cx.report_fault(description, names.join(", "), &slots);
+                    cx.report_fault(description, FaultSubject::List(names), &slots);
                 }
             }
             MemberFaultEnding::Disk(slot, undo) => {

@@ -7,8 +7,8 @@ use crate::api::Str;
 use crate::cluster::{ActorRole, EncryptionConfiguration};
 use crate::kernel::{ActorState, OrderedSet, Slot};
 use crate::steps::FaultDescription;
-use crate::wire::Note;
 use crate::wire::etcd::Revision;
+use crate::wire::{FaultSubject, Note};
 
 use super::StepContext;
 
@@ -82,7 +82,7 @@ impl StepContext<'_> {
         members.retain(|slot| up(slot) || self.has_machine(*slot));
         let counts = (members.len(), all.len());
         let touched: Vec<Slot> = servers.iter().chain(&members).copied().collect();
-        let event = self.report_fault(description, name.to_owned(), &touched);
+        let event = self.report_fault(description, FaultSubject::name(name), &touched);
         servers.iter().chain(&all).for_each(|slot| self.crash(*slot));
         let restored = self.sim.world_mut().restore_snapshot(&backup, bump);
         self.sim.note(event, Note::Restored(Arc::new(restored)));
@@ -97,7 +97,7 @@ impl StepContext<'_> {
     pub fn encrypt(
         &mut self,
         description: &FaultDescription,
-        target: String,
+        target: FaultSubject,
         encryption: &EncryptionConfiguration,
     ) -> Result<(), OrderedSet<Str>> {
         self.sim.world_mut().set_encryption(encryption)?;

@@ -6,8 +6,8 @@ use crate::faults::crash;
 use crate::kernel::{ActorState, EventId, Slot, intervention};
 use crate::steps::FaultDescription;
 use crate::target::FaultTarget;
-use crate::wire::Note;
 use crate::wire::step_reports::{FaultOutcome, StepReport};
+use crate::wire::{FaultSubject, Note};
 
 impl StepContext<'_> {
     /// Reports what became of the current step's fault. The step must already have created an event, which
@@ -38,9 +38,9 @@ impl StepContext<'_> {
             if !target.is_late() || !self.processes(target).is_empty() {
                 return false;
             }
-            missing = Some(target.to_string());
+            missing = Some(target.subject());
         }
-        missing.map(|text| self.report_fault(&crash::NO_TARGET, text, &[])).is_some()
+        missing.map(|target| self.report_fault(&crash::NO_TARGET, target, &[])).is_some()
     }
 
     /// Reports a fault on a target, and returns the processes to which the caller must apply it.
@@ -53,24 +53,25 @@ impl StepContext<'_> {
         let is_resolved_at_run_time = target.is_late();
 
         if !is_resolved_at_run_time {
-            self.report_fault(description, target.to_string(), &processes);
+            self.report_fault(description, target.subject(), &processes);
         } else if processes.is_empty() {
             // For example, `leader(etcd)` matches no process during an election.
-            self.report_fault(&crash::NO_TARGET, target.to_string(), &[]);
+            self.report_fault(&crash::NO_TARGET, target.subject(), &[]);
         } else {
             // The scenario names only a role, so the report adds the process that has it now.
-            let resolved = format!("{target} = {}", self.describe_slots(&processes));
+            let name = self.name_slots(&processes);
+            let resolved = FaultSubject::Resolved { part: target.part(), name };
             self.report_fault(description, resolved, &processes);
         }
         processes
     }
 
-    /// Reports a fault, with its target's description and the affected processes. Only observers see the
+    /// Reports a fault, with its target and the affected processes. Only observers see the
     /// report. Returns the event that the fault's effects name as their cause.
     pub(crate) fn report_fault(
         &mut self,
         description: &FaultDescription,
-        target: String,
+        target: FaultSubject,
         slots: &[Slot],
     ) -> EventId {
         let machines = resolve_targets::machine_names(self.sim, slots);
@@ -83,7 +84,7 @@ impl StepContext<'_> {
     pub fn tell_of_pods(
         &mut self,
         description: &FaultDescription,
-        target: String,
+        target: FaultSubject,
         pods: Vec<ObjectKey>,
     ) -> EventId {
         let description = if pods.is_empty() { &crash::NO_TARGET } else { description };
@@ -93,14 +94,14 @@ impl StepContext<'_> {
     fn record_fault(
         &mut self,
         description: &FaultDescription,
-        target: String,
+        target: FaultSubject,
         actors: &[Slot],
         machines: Vec<Str>,
         pods: Vec<ObjectKey>,
     ) -> EventId {
         let event = self.sim.intervene(Slot::OUTSIDE, intervention::REPORT_FAULT);
         let note = Note::Fault {
-            name: description.name,
+            kind: description.kind,
             effect: description.effect,
             target: target.into(),
             actors: actors.into(),
@@ -111,13 +112,19 @@ impl StepContext<'_> {
         event
     }
 
-    pub(super) fn describe_slots(&self, slots: &[Slot]) -> String {
+    /// These processes as the target of a report.
+    pub(super) fn describe_slots(&self, slots: &[Slot]) -> FaultSubject {
+        FaultSubject::Name(self.name_slots(slots))
+    }
+
+    /// The name of a single process, or else the names of the processes' machines.
+    fn name_slots(&self, slots: &[Slot]) -> Str {
         let directory = self.sim.world().directory();
         let machines = resolve_targets::machine_names(self.sim, slots);
         match (slots, machines.as_slice()) {
-            ([only], _) => directory.name(*only).to_string(),
-            (_, [machine]) => machine.to_string(),
-            (_, several) => several.iter().map(Str::as_str).collect::<Vec<_>>().join(", "),
+            ([only], _) => directory.name(*only).to_string().into(),
+            (_, [machine]) => machine.clone(),
+            (_, several) => several.iter().map(Str::as_str).collect::<Vec<_>>().join(", ").into(),
         }
     }
 }

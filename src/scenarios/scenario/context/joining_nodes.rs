@@ -2,9 +2,10 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::ActorRole;
-use crate::faults::{crash, recover};
+use crate::faults::crash;
 use crate::kernel::{SimTime, Slot};
 use crate::steps::FaultDescription;
+use crate::wire::FaultKind;
 
 use super::StepContext;
 
@@ -15,13 +16,13 @@ impl StepContext<'_> {
         description: &FaultDescription,
         slots: &[Slot],
     ) -> Option<&'static FaultDescription> {
-        if description.name == crash::CRASHED.name && self.sim.now() == SimTime::ZERO {
+        if description.kind == FaultKind::Crash && self.sim.now() == SimTime::ZERO {
             let kubelet = self.unregistered_kubelet(slots)?;
             self.active.unstarted_kubelets.push(kubelet);
             return Some(&crash::OFF_FROM_START);
         }
         let unstarted = &mut self.active.unstarted_kubelets;
-        if description.name == recover::RECOVERED.name
+        if description.kind == FaultKind::Recover
             && unstarted.iter().any(|slot| slots.contains(slot))
         {
             unstarted.retain(|slot| !slots.contains(slot));

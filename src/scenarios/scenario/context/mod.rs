@@ -30,6 +30,7 @@ use crate::scalar_types::{Duration, ObjectRef};
 use crate::steps::etcdctl::STAYS_REMOVED;
 use crate::steps::{Action, FaultDescription};
 use crate::target::FaultTarget;
+use crate::wire::FaultSubject;
 use crate::wire::apiserver_messages::{ApiServerIn, ExternalChange};
 use crate::wire::authorization_webhook_messages::AuthorizerIn;
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
@@ -51,8 +52,8 @@ const GROWTH_INTERVAL: Span = Span::secs(5);
 struct NetworkFault {
     /// The name that a `heal` step can refer to.
     name: Option<String>,
-    /// A description of the two sides.
-    between: String,
+    /// The two sides.
+    between: FaultSubject,
     /// The event with which the step reported the fault.
     reported_by: EventId,
 }
@@ -173,7 +174,7 @@ impl<'r> StepContext<'r> {
         &mut self,
         (a, b): (&[SiteId], &[SiteId]),
         both_ways: bool,
-        (name, between): (Option<&str>, String),
+        (name, between): (Option<&str>, FaultSubject),
     ) -> LinkFaultId {
         let cut = self.sim.links_mut().cut(a, b, both_ways);
         self.report_outcome(FaultOutcome::OnLink(cut));
@@ -187,7 +188,7 @@ impl<'r> StepContext<'r> {
         &mut self,
         (a, b): (&[SiteId], &[SiteId]),
         extra: LinkSpec,
-        (name, between): (Option<&str>, String),
+        (name, between): (Option<&str>, FaultSubject),
     ) -> LinkFaultId {
         let cut = self.sim.links_mut().slow(a, b, extra);
         self.report_outcome(FaultOutcome::OnLink(cut));
@@ -198,10 +199,10 @@ impl<'r> StepContext<'r> {
 
     /// Lists the sides that the active network faults called `name` separate. Returns `name` itself if no
     /// such fault is active.
-    pub(crate) fn describe_named_fault(&self, name: &str) -> String {
+    pub(crate) fn describe_named_fault(&self, name: &str) -> FaultSubject {
         let named = self.active.cuts.values().filter(|cut| cut.name.as_deref() == Some(name));
-        let sides: Vec<&str> = named.map(|cut| cut.between.as_str()).collect();
-        if sides.is_empty() { name.to_owned() } else { sides.join(", ") }
+        let sides: Vec<FaultSubject> = named.map(|cut| cut.between.clone()).collect();
+        if sides.is_empty() { FaultSubject::name(name) } else { FaultSubject::List(sides) }
     }
 
     /// Clears the network and etcd member faults with the given name, or all of them if `name` is `None`.
@@ -240,7 +241,7 @@ impl<'r> StepContext<'r> {
         change: impl FnOnce(&mut Cluster) -> Option<Slot>,
     ) {
         let Some(slot) = change(self.sim.world_mut()) else { return };
-        let event = self.report_fault(description, node.to_owned(), &[slot]);
+        let event = self.report_fault(description, FaultSubject::name(node), &[slot]);
         self.sim.inject_because(event, slot, KubeletIn::Manifests);
     }
 
@@ -283,7 +284,7 @@ impl<'r> StepContext<'r> {
     ) {
         let pods = self.pods(reference, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let event = self.tell_of_pods(description, reference.to_string(), keys);
+        let event = self.tell_of_pods(description, FaultSubject::name(reference), keys);
         for pod in pods {
             let Some(slot) = self.runtime_for_fault(&pod) else { continue };
             let fault = |change| RuntimeFault::Behave { pod: pod.metadata.key(), change };
@@ -306,7 +307,7 @@ impl<'r> StepContext<'r> {
     ) {
         let pods = self.pods(reference, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let event = self.tell_of_pods(description, reference.to_string(), keys);
+        let event = self.tell_of_pods(description, FaultSubject::name(reference), keys);
         let steps = duration.as_nanos().div_ceil(GROWTH_INTERVAL.as_nanos()).max(1);
         for pod in pods {
             let Some(slot) = self.runtime_for_fault(&pod) else { continue };

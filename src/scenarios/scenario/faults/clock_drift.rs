@@ -15,7 +15,7 @@ use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `clock_drift(target: etcd(1), slower: 0.5, for: "1m")`: affects the member's ticks, timeouts and, on a
 /// leader, lease expiry. Raft stays safe; lease reads do not.
@@ -42,7 +42,7 @@ impl StepAction for ClockDrift {
     const NAME: LocalizedText = LocalizedText { tr: "saat kayması", en: "clock drift" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "clock_drift",
+            kind: FaultKind::ClockDrift,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "arıza: saat yanlış hızda işliyor: {target}",
@@ -50,7 +50,7 @@ impl StepAction for ClockDrift {
             },
         },
         FaultDescription {
-            name: "clock_warning",
+            kind: FaultKind::ClockWarning,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "{target}, saatinin öteki üyelerinkinden saptığını bildirdi: prober found high clock drift",

@@ -14,7 +14,7 @@ use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `clock_jump(target: etcd(1), by: "1h")`: changes the wall clock. etcd uses Go's monotonic clock, so it
 /// only logs a warning.
@@ -40,7 +40,7 @@ impl StepAction for ClockJump {
     const NAME: LocalizedText = LocalizedText { tr: "saat sıçraması", en: "clock jump" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "clock_jump",
+            kind: FaultKind::ClockJump,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "arıza: duvar saati sıçradı: {target}; etcd süreleri monoton saatle ölçtüğü için sayaçları etkilenmez",
@@ -48,7 +48,7 @@ impl StepAction for ClockJump {
             },
         },
         FaultDescription {
-            name: "monotonic_jump",
+            kind: FaultKind::MonotonicJump,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "arıza: monoton saat ileri sıçradı: {target}",
@@ -56,7 +56,7 @@ impl StepAction for ClockJump {
             },
         },
         FaultDescription {
-            name: "monotonic_stall",
+            kind: FaultKind::MonotonicStall,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "arıza: monoton saat bir süre duruyor: {target}",
@@ -75,6 +75,10 @@ impl StepAction for ClockJump {
 
     fn target_text(&self) -> String {
         self.target.value.to_string()
+    }
+
+    fn subject(&self) -> FaultSubject {
+        self.target.value.subject()
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -11,8 +11,8 @@ use crate::scalar_types::ObjectRef;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{Action, FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `container_crash(of: "deployment/backend", times: 5)`: the program exits with an error, and the kubelet
 /// restarts it with increasing delays (CrashLoopBackOff).
@@ -40,7 +40,7 @@ pub struct ContainerCrash {
 impl StepAction for ContainerCrash {
     const NAME: LocalizedText = LocalizedText { tr: "konteyner çökmesi", en: "container crash" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "container_crash",
+        kind: FaultKind::ContainerCrash,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: konteyner çöküyor: {target}",
@@ -59,7 +59,8 @@ impl StepAction for ContainerCrash {
             return cx.later(RETRY_INTERVAL, Action::ContainerCrash(self.clone()));
         }
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let event = cx.tell_of_pods(&Self::DESCRIPTIONS[0], self.of.value.to_string(), keys);
+        let event =
+            cx.tell_of_pods(&Self::DESCRIPTIONS[0], FaultSubject::name(&self.of.value), keys);
         for pod in pods {
             let Some(slot) = cx.runtime_for_fault(&pod) else { continue };
             let container = self.container.as_deref().map(Str::from);

@@ -8,11 +8,13 @@ use crate::etcd::MemberFault;
 use crate::faults::{Fault, FaultTargets, format_arg, format_call};
 use crate::kernel::Stream;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
 use crate::wire::step_reports::FaultOutcome;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `corrupt_disk(etcd(1))`: the member restarts, detects the corruption and exits, and does so again on every
 /// later start. It rejoins with an empty disk after `member remove`, `member add` and `recover`.
@@ -26,7 +28,7 @@ pub struct CorruptDisk {
 impl StepAction for CorruptDisk {
     const NAME: LocalizedText = LocalizedText { tr: "bozuk disk", en: "corrupted disk" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "corrupt_disk",
+        kind: FaultKind::CorruptDisk,
         effect: FaultEffect::Silences,
         text: LocalizedText {
             tr: "arıza: diskteki etcd günlüğü (WAL) bozuldu ve üye yeniden başlıyor: {target}",
@@ -40,7 +42,11 @@ impl StepAction for CorruptDisk {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Begins { what: "crash", target: self.target.value.to_string(), lasting: None }
+        StepEffect::Begins {
+            what: StepCondition::Down,
+            target: self.target.value.subject(),
+            lasting: None,
+        }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

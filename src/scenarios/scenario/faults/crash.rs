@@ -8,11 +8,13 @@ use crate::faults::{heal, recover};
 use crate::kernel::{ActorState, EventId};
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `crash(node("n2"))`: a power failure. Every process on the target stops and loses its in-memory state; an
 /// etcd member also loses unsynced writes. `recover` restarts it.
@@ -39,8 +41,8 @@ impl StepAction for Crash {
 
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
-            what: "crash",
-            target: self.target.value.to_string(),
+            what: StepCondition::Down,
+            target: self.target.value.subject(),
             lasting: self.lasting,
         }
     }
@@ -102,14 +104,14 @@ impl StepAction for Crash {
 }
 
 pub(crate) const CRASHED: FaultDescription = FaultDescription {
-    name: "crash",
+    kind: FaultKind::Crash,
     effect: FaultEffect::Silences,
     text: LocalizedText { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
 };
 
 /// Reported instead of a crash for a node that has never run.
 pub(crate) const OFF_FROM_START: FaultDescription = FaultDescription {
-    name: "off_from_start",
+    kind: FaultKind::OffFromStart,
     effect: FaultEffect::Silences,
     text: LocalizedText {
         tr: "{target} başlangıçta kapalı", en: "{target} is off at the start"
@@ -118,7 +120,7 @@ pub(crate) const OFF_FROM_START: FaultDescription = FaultDescription {
 
 /// Reported instead of a recovery when a node starts for the first time.
 pub(crate) const JOINING: FaultDescription = FaultDescription {
-    name: "joining",
+    kind: FaultKind::Joining,
     effect: FaultEffect::Mends,
     text: LocalizedText {
         tr: "{target} açıldı, kümeye katılıyor",
@@ -128,7 +130,7 @@ pub(crate) const JOINING: FaultDescription = FaultDescription {
 
 /// Reported when a step targets a leader or a pod's host that does not currently exist.
 pub(crate) const NO_TARGET: FaultDescription = FaultDescription {
-    name: "no_target",
+    kind: FaultKind::NoTarget,
     effect: FaultEffect::Changes,
     text: LocalizedText {
         tr: "adım etkisiz kaldı: {target} şu anda yok",

@@ -5,7 +5,7 @@ use crate::faults::message_fault::{MessageFault, MessageFaultKind};
 use crate::kernel::Span;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::FaultDescription;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// Duplicates Raft messages, for example `duplicate_messages(target: etcd(1), share: 0.3, for: "1m")`. Each
 /// duplicate is sent at most `delay` after the original. Forwarded proposals are never duplicated.
@@ -21,7 +21,7 @@ impl MessageFaultKind for Duplicate {
     const MENU_LABEL: LocalizedText =
         LocalizedText { tr: "iletilerini yinele …", en: "duplicate its messages …" };
     const DESCRIPTION: FaultDescription = FaultDescription {
-        name: "duplicate_messages",
+        kind: FaultKind::DuplicateMessages,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: Raft iletileri iki kez gönderiliyor: {target}",

@@ -34,7 +34,7 @@ macro_rules! outage {
             }
 
             fn written(&self) -> String {
-                format_call(Self::DESCRIPTIONS[0].name, [format_arg("target", &self.target), format_quoted_arg("for", self.lasting)])
+                format_call(Self::DESCRIPTIONS[0].kind.name(), [format_arg("target", &self.target), format_quoted_arg("for", self.lasting)])
             }
         }
     )+};
@@ -70,7 +70,7 @@ macro_rules! pod_outage {
             fn written(&self) -> String {
                 let of = format_quoted_arg("of", Some(&self.of));
                 let pods = self.pods.and_then(|pods| format_arg("pods", pods));
-                format_call(Self::DESCRIPTIONS[0].name, [of, pods, format_quoted_arg("for", self.lasting)])
+                format_call(Self::DESCRIPTIONS[0].kind.name(), [of, pods, format_quoted_arg("for", self.lasting)])
             }
         }
     )+};
@@ -104,7 +104,7 @@ macro_rules! leak {
                     format_quoted_arg("over", self.over),
                     self.pods.and_then(|pods| format_arg("pods", pods)),
                 ];
-                format_call(Self::DESCRIPTIONS[0].name, args)
+                format_call(Self::DESCRIPTIONS[0].kind.name(), args)
             }
         }
     };

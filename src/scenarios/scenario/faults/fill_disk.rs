@@ -9,8 +9,8 @@ use crate::scalar_types::{Duration, ObjectRef, Size};
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `fill_disk(of: "deployment/report", by: "40Gi", volume: "cache", over: "2m")`: the program writes to an
 /// emptyDir or its writable layer. A pod that exceeds a limit (`ephemeral-storage`, `sizeLimit`) is evicted;
@@ -36,7 +36,7 @@ pub struct FillDisk {
 impl StepAction for FillDisk {
     const NAME: LocalizedText = LocalizedText { tr: "disk dolması", en: "full disk" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "fill_disk",
+        kind: FaultKind::FillDisk,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: program, düğümün diskini dolduruyor: {target}",

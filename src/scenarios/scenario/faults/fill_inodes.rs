@@ -9,8 +9,8 @@ use crate::scalar_types::{Duration, ObjectRef};
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `fill_inodes(of: "deployment/sessions", by: 6500000, over: "2m")`: the program creates empty files in its
 /// container. A disk has one inode per 16 KiB. With under 5 % free, the node reports DiskPressure regardless
@@ -32,7 +32,7 @@ pub struct FillInodes {
 impl StepAction for FillInodes {
     const NAME: LocalizedText = LocalizedText { tr: "inode tükenmesi", en: "no inodes left" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "fill_inodes",
+        kind: FaultKind::FillInodes,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: program çok sayıda küçük dosya yaratıyor: {target}",

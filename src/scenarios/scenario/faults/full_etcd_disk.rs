@@ -7,10 +7,12 @@ use crate::context::StepContext;
 use crate::etcd::MemberFault;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `full_etcd_disk(target: etcd(1), for: "1m")`: the member exits at its next write. This differs from
 /// exceeding the quota, where it keeps running and rejects writes. `recover` frees the space and restarts it.
@@ -27,7 +29,7 @@ pub struct FullEtcdDisk {
 impl StepAction for FullEtcdDisk {
     const NAME: LocalizedText = LocalizedText { tr: "dolu etcd diski", en: "full etcd disk" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "full_etcd_disk",
+        kind: FaultKind::FullEtcdDisk,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: diskte yer kalmadı: {target}",
@@ -42,8 +44,8 @@ impl StepAction for FullEtcdDisk {
 
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
-            what: "crash",
-            target: self.target.value.to_string(),
+            what: StepCondition::Down,
+            target: self.target.value.subject(),
             lasting: self.lasting,
         }
     }

@@ -6,10 +6,12 @@ use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::scalar_types::{Duration, ObjectRef};
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `hang(of: "deployment/backend", pods: 1)`: a deadlock, which only a liveness probe can resolve.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -27,7 +29,7 @@ pub struct Hang {
 impl StepAction for Hang {
     const NAME: LocalizedText = LocalizedText { tr: "yanıtsız program", en: "hanging program" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "hang",
+        kind: FaultKind::Hang,
         effect: FaultEffect::Silences,
         text: LocalizedText {
             tr: "arıza: program yanıt vermiyor: {target}",
@@ -41,8 +43,8 @@ impl StepAction for Hang {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = self.of.value.to_string();
-        StepEffect::Begins { what: "hang", target, lasting: self.lasting }
+        let target = FaultSubject::name(&self.of.value);
+        StepEffect::Begins { what: StepCondition::Hang, target, lasting: self.lasting }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

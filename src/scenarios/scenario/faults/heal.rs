@@ -6,9 +6,11 @@ use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `heal` ends all partitions, slow links, clock drifts and Raft message faults; `heal("name")` ends only the
 /// named one.
@@ -32,13 +34,16 @@ impl StepAction for Heal {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: NETWORK_FAULT_KIND, target: fault_name(self.name.as_ref()) }
+        StepEffect::Ends {
+            what: StepCondition::UntilHealed,
+            target: fault_name(self.name.as_ref()),
+        }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
         let name = self.name.as_ref().map(|name| name.value.as_str());
         // Describe the fault, because its name is not translated and does not identify what is healed.
-        let target = name.map_or("*".to_owned(), |name| cx.describe_named_fault(name));
+        let target = name.map_or(FaultSubject::WholeNetwork, |name| cx.describe_named_fault(name));
         cx.report_fault(&HEALED, target, &[]);
         cx.heal(name);
     }
@@ -56,11 +61,8 @@ impl StepAction for Heal {
     }
 }
 
-/// The key that pairs network faults with `heal` when the step order is checked.
-const NETWORK_FAULT_KIND: &str = "partition";
-
-fn fault_name(name: Option<&Spanned<String>>) -> String {
-    name.map_or(String::new(), |name| name.value.clone())
+fn fault_name(name: Option<&Spanned<String>>) -> FaultSubject {
+    name.map_or(FaultSubject::NONE, FaultSubject::name)
 }
 
 /// The effect of a fault that lasts for `duration` or until a `heal` step.
@@ -68,12 +70,16 @@ pub(super) fn effect_until_healed(
     name: Option<&Spanned<String>>,
     duration: Option<Duration>,
 ) -> StepEffect {
-    StepEffect::Begins { what: NETWORK_FAULT_KIND, target: fault_name(name), lasting: duration }
+    StepEffect::Begins {
+        what: StepCondition::UntilHealed,
+        target: fault_name(name),
+        lasting: duration,
+    }
 }
 
 /// Reported when a network fault ends.
 pub(super) const HEALED: FaultDescription = FaultDescription {
-    name: "heal",
+    kind: FaultKind::Heal,
     effect: FaultEffect::Heals,
     text: LocalizedText { tr: "arıza bitti: {target}", en: "healed: {target}" },
 };

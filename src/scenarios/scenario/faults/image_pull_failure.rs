@@ -12,10 +12,10 @@ use crate::faults::{
 use crate::kernel::{EventId, Stream};
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, StepAction, StepEffect};
+use crate::steps::{FaultDescription, StepAction, StepCondition, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `image_pull_failure(image: "shop/frontend:v2", for: "2m")`: pulls end with ErrImagePull, then
 /// ImagePullBackOff.
@@ -34,7 +34,7 @@ pub struct ImagePullFailure {
 impl StepAction for ImagePullFailure {
     const NAME: LocalizedText = LocalizedText { tr: "çekilemeyen imaj", en: "image pull failure" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "image_pull_failure",
+        kind: FaultKind::ImagePullFailure,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: {target} imajı çekilemiyor",
@@ -52,8 +52,8 @@ impl StepAction for ImagePullFailure {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = self.image.value.clone();
-        StepEffect::Begins { what: "image_pull_failure", target, lasting: self.lasting }
+        let target = FaultSubject::Image(self.image.value.as_str().into());
+        StepEffect::Begins { what: StepCondition::ImagePullFailure, target, lasting: self.lasting }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
@@ -65,7 +65,7 @@ impl StepAction for ImagePullFailure {
                 world.node_names().filter_map(|name| world.runtime_of(name)).collect()
             }
         };
-        cx.report_fault(&Self::DESCRIPTIONS[0], self.image.value.clone(), &[]);
+        cx.report_fault(&Self::DESCRIPTIONS[0], self.subject(), &[]);
         for slot in slots {
             let fault = |fails| RuntimeFault::PullFails { image: image.clone(), fails };
             cx.inject_runtime_fault(EventId::NONE, slot, fault(true));

@@ -8,11 +8,13 @@ use crate::context::StepContext;
 use crate::faults::{Fault, FaultTargets, format_call};
 use crate::kernel::Stream;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
 use crate::wire::step_reports::FaultOutcome;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `lose_disk(etcd(1))`: the member crashes and loses its data directory, so `recover` cannot restart it.
 /// Without a target all members are affected, and only `snapshot_restore` helps.
@@ -23,14 +25,11 @@ pub struct LoseDisk {
     pub target: Option<Spanned<FaultTarget>>,
 }
 
-/// The target name that traces show for all members.
-const ALL_MEMBERS: &str = "etcd";
-
 impl StepAction for LoseDisk {
     const NAME: LocalizedText = LocalizedText { tr: "disk kaybı", en: "disk loss" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "lose_disk",
+            kind: FaultKind::LoseDisk,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "arıza: etcd verisi diskiyle birlikte yok oldu: {target}",
@@ -48,8 +47,12 @@ impl StepAction for LoseDisk {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = self.target.as_ref().map(|target| target.value.to_string());
-        StepEffect::Begins { what: "crash", target: target.unwrap_or_default(), lasting: None }
+        let target = self.target.as_ref().map(|target| target.value.subject());
+        StepEffect::Begins {
+            what: StepCondition::Down,
+            target: target.unwrap_or(FaultSubject::NONE),
+            lasting: None,
+        }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
@@ -57,7 +60,7 @@ impl StepAction for LoseDisk {
             cx.report_fault_on(&Self::DESCRIPTIONS[0], &target.value)
         } else {
             let slots = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
-            cx.report_fault(&Self::DESCRIPTIONS[0], ALL_MEMBERS.to_owned(), &slots);
+            cx.report_fault(&Self::DESCRIPTIONS[0], FaultSubject::AllMembers, &slots);
             slots
         };
         for slot in slots {
@@ -94,7 +97,7 @@ impl Fault for LoseDisk {
 
 /// Reported when a member without data cannot start.
 pub(crate) const NO_DATA: FaultDescription = FaultDescription {
-    name: "no_data",
+    kind: FaultKind::NoData,
     effect: FaultEffect::Harms,
     text: LocalizedText {
         tr: "{target} başlayamadı: diski boş bir üye, kümeye ancak `etcdctl member remove` ve `member add` ile geri dönebilir",

@@ -9,8 +9,8 @@ use crate::scalar_types::{Duration, ObjectRef, Size};
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `memory_leak(of: "deployment/report", by: "3Gi", over: "2m", pods: 1)`: memory usage grows every few
 /// seconds. A container above its limit is OOMKilled; under node memory pressure the kubelet evicts pods. A
@@ -32,7 +32,7 @@ pub struct MemoryLeak {
 impl StepAction for MemoryLeak {
     const NAME: LocalizedText = LocalizedText { tr: "bellek sızıntısı", en: "memory leak" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "memory_leak",
+        kind: FaultKind::MemoryLeak,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: program giderek daha çok bellek tutuyor: {target}",

@@ -88,8 +88,10 @@ impl<D: MessageFaultKind> StepAction for MessageFault<D> {
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
         let SelectedTarget::Member { number, of: 2.., .. } = selection else { return Vec::new() };
-        let step =
-            format!("{}(target: etcd({number}), share: 0.3, for: \"60s\")", D::DESCRIPTION.name);
+        let step = format!(
+            "{}(target: etcd({number}), share: 0.3, for: \"60s\")",
+            D::DESCRIPTION.kind.name()
+        );
         vec![OfferedAction::open(D::MENU_LABEL.tr, D::MENU_LABEL.en, step)]
     }
 }
@@ -118,6 +120,6 @@ impl<D: MessageFaultKind> Fault for MessageFault<D> {
             (format_arg("share", self.share), format_quoted_arg("delay", self.delay));
         let (name, duration) =
             (format_quoted_arg("name", self.name.as_ref()), format_quoted_arg("for", self.lasting));
-        format_call(D::DESCRIPTION.name, [target, share, delay, name, duration])
+        format_call(D::DESCRIPTION.kind.name(), [target, share, delay, name, duration])
     }
 }

@@ -7,7 +7,7 @@
 //! A new fault is a new variant of `Action`. It takes one new file and edits in several packages:
 //!
 //! 1. Copy `hang.rs`. The fields of its struct are the fault's arguments, in order.
-//! 2. Implement `StepAction`: `NAME` and `DESCRIPTIONS` (its texts in both languages), `check` (validates names), `effect`
+//! 2. Add a `FaultKind` to `wire`. Implement `StepAction`: `NAME` and `DESCRIPTIONS` (its texts in both languages), `check` (validates names), `effect`
 //!    (what it begins or ends), `execute` (acts through `StepContext`) and, for the dashboard's `m` menu,
 //!    `offers`.
 //! 3. Implement `Fault`: `draw` (a random instance, for storms), `simpler` (milder instances, for shrinking) and
@@ -17,8 +17,8 @@
 //!    `runner/missed_steps/preconditions.rs`. Where it acts, report a `FaultOutcome`; a fault without a report
 //!    counts as missed.
 //! 5. If a component must behave in a new way, add a message to its inbox in `wire`, and handle it there. The
-//!    explanations and the dashboard find faults by name, so add yours where `git grep '"hang"' src` finds a
-//!    similar one.
+//!    explanations and the dashboard select faults by kind, so add yours where `git grep FaultKind::Hang src`
+//!    finds a similar one.
 //! 6. Add a scenario whose expectation shows its effect. Add a row in which it strikes, and one in which it cannot,
 //!    to `tests/scenarios/language_faults/faults.txt`.
 //! 7. Add its signature to `book/manual/scenario-faults.md`.

@@ -6,10 +6,12 @@ use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::scalar_types::{Duration, ObjectRef};
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `not_ready(of: "deployment/backend", pods: 1, for: "1m")`: its readiness probe fails.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -28,7 +30,7 @@ impl StepAction for NotReady {
     const NAME: LocalizedText =
         LocalizedText { tr: "hazır olmayan program", en: "program not ready" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "not_ready",
+        kind: FaultKind::NotReady,
         effect: FaultEffect::Silences,
         text: LocalizedText {
             tr: "arıza: program “hazır değilim” diyor: {target}",
@@ -42,8 +44,8 @@ impl StepAction for NotReady {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = self.of.value.to_string();
-        StepEffect::Begins { what: "not_ready", target, lasting: self.lasting }
+        let target = FaultSubject::name(&self.of.value);
+        StepEffect::Begins { what: StepCondition::NotReady, target, lasting: self.lasting }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -16,7 +16,7 @@ use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `old_disk(target: etcd(2), after: "20s")`: copies the disk now and later restarts the member from the
 /// copy. The member exits if the leader still tracks its earlier progress; a newer leader sends it the
@@ -37,7 +37,7 @@ impl StepAction for OldDisk {
     const NAME: LocalizedText = LocalizedText { tr: "eski disk", en: "old disk" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "old_disk",
+            kind: FaultKind::OldDisk,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "diskin bir kopyası alındı: {target}",
@@ -45,7 +45,7 @@ impl StepAction for OldDisk {
             },
         },
         FaultDescription {
-            name: "old_disk_restored",
+            kind: FaultKind::OldDiskRestored,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "arıza: {target}, diskinin eski kopyasına döndürüldü; o zamandan beri verdiği oyları ve onayları unuttu",
@@ -61,6 +61,10 @@ impl StepAction for OldDisk {
 
     fn target_text(&self) -> String {
         self.target.value.to_string()
+    }
+
+    fn subject(&self) -> FaultSubject {
+        self.target.value.subject()
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -15,7 +15,7 @@ use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `partition(a: [node("n1")], b: [control_plane(1)])`: drops messages between the two sides. Partitions
 /// separate machines, so a process target means its machine.
@@ -42,7 +42,7 @@ pub struct Partition {
 impl StepAction for Partition {
     const NAME: LocalizedText = LocalizedText { tr: "ağ bölünmesi", en: "partition" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "partition",
+        kind: FaultKind::Partition,
         effect: FaultEffect::Cuts,
         text: LocalizedText {
             tr: "arıza: ağ bölündü: {target}",
@@ -89,8 +89,11 @@ impl StepAction for Partition {
         let (a, b) = (side(cx, &self.a), side(cx, &self.b));
         let all = self.a.iter().chain(&self.b);
         let slots: Vec<_> = all.flat_map(|target| cx.processes(&target.value)).collect();
-        let arrow = if self.one_way { "-/->" } else { "-/-" };
-        let between = format!("{} {arrow} {}", join_targets(&self.a), join_targets(&self.b));
+        let between = FaultSubject::Partition {
+            a: self.a.iter().map(|target| target.value.part()).collect(),
+            b: self.b.iter().map(|target| target.value.part()).collect(),
+            one_way: self.one_way,
+        };
         cx.report_fault(&Self::DESCRIPTIONS[0], between.clone(), &slots);
         let name = self.name.as_ref().map(|name| name.value.as_str());
         let cut = cx.cut((&a, &b), !self.one_way, (name, between));

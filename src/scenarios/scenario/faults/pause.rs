@@ -8,11 +8,13 @@ use crate::faults::resume;
 use crate::kernel::ActorState;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
 use crate::wire::step_reports::FaultOutcome;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `pause(etcd(1), …)`: like SIGSTOP or a VM migration. Messages queue up and leases expire; on resuming, the
 /// process is unaware that time has passed.
@@ -28,7 +30,7 @@ pub struct Pause {
 impl StepAction for Pause {
     const NAME: LocalizedText = LocalizedText { tr: "dondurma", en: "freeze" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "pause",
+        kind: FaultKind::Pause,
         effect: FaultEffect::Silences,
         text: LocalizedText { tr: "arıza: {target} donduruldu", en: "fault: frozen: {target}" },
     }];
@@ -42,8 +44,8 @@ impl StepAction for Pause {
 
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
-            what: "pause",
-            target: self.target.value.to_string(),
+            what: StepCondition::Paused,
+            target: self.target.value.subject(),
             lasting: self.lasting,
         }
     }

@@ -9,8 +9,8 @@ use crate::scalar_types::{Duration, ObjectRef};
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `process_leak(of: "deployment/report", by: 60000, over: "2m")`: the program spawns processes that never
 /// exit. A node has one PID per 128 KiB of memory. It reports PIDPressure only if
@@ -33,7 +33,7 @@ pub struct ProcessLeak {
 impl StepAction for ProcessLeak {
     const NAME: LocalizedText = LocalizedText { tr: "süreç sızıntısı", en: "process leak" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "process_leak",
+        kind: FaultKind::ProcessLeak,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: program giderek daha çok süreç başlatıyor: {target}",

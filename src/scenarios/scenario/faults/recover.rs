@@ -7,11 +7,13 @@ use crate::context::StepContext;
 use crate::etcd::Member;
 use crate::kernel::{ActorState, EventId, Slot};
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `recover(node("n2"))`: powers the target on. Processes rebuild their state from disk and from the API
 /// server.
@@ -33,7 +35,7 @@ impl StepAction for Recover {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: "crash", target: self.target.value.to_string() }
+        StepEffect::Ends { what: StepCondition::Down, target: self.target.value.subject() }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
@@ -51,9 +53,9 @@ impl StepAction for Recover {
         let is_up = !is_runtime && !slots.is_empty() && !slots.iter().any(is_stopped);
         // The runtime actor stands for the whole machine, so it has crashed only if the machine is off.
         if is_runtime && slots.iter().any(|slot| cx.state(*slot) == ActorState::Crashed) {
-            cx.report_fault(&MACHINE_OFF, self.target.value.to_string(), &[]);
+            cx.report_fault(&MACHINE_OFF, self.target.value.subject(), &[]);
         } else if is_up {
-            cx.report_fault(&NOT_STOPPED, self.target.value.to_string(), &[]);
+            cx.report_fault(&NOT_STOPPED, self.target.value.subject(), &[]);
         } else {
             cx.report_fault_on(&RECOVERED, &self.target.value);
         }
@@ -78,14 +80,14 @@ impl StepAction for Recover {
 
 /// Reported when a crashed target restarts.
 pub(crate) const RECOVERED: FaultDescription = FaultDescription {
-    name: "recover",
+    kind: FaultKind::Recover,
     effect: FaultEffect::Mends,
     text: LocalizedText { tr: "{target} yeniden başlatıldı", en: "started again: {target}" },
 };
 
 /// Reported when the container runtime of a machine that is off is to restart.
 const MACHINE_OFF: FaultDescription = FaultDescription {
-    name: "machine_off",
+    kind: FaultKind::MachineOff,
     effect: FaultEffect::Changes,
     text: LocalizedText {
         tr: "adım etkisiz kaldı: makine kapalı olduğu için {target} başlatılamaz",
@@ -95,7 +97,7 @@ const MACHINE_OFF: FaultDescription = FaultDescription {
 
 /// Reported when no process of the target is down, for example when `leader(etcd)` already selects the new leader.
 const NOT_STOPPED: FaultDescription = FaultDescription {
-    name: "not_stopped",
+    kind: FaultKind::NotStopped,
     effect: FaultEffect::Changes,
     text: LocalizedText {
         tr: "başlatılacak bir şey yok: {target} kapalı değil",

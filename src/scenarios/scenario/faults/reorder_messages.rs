@@ -5,7 +5,7 @@ use crate::faults::message_fault::{MessageFault, MessageFaultKind};
 use crate::kernel::Span;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::FaultDescription;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// Reorders Raft messages, for example `reorder_messages(target: etcd(1), share: 0.3, for: "1m")`. An
 /// affected message is delayed by up to `delay`, so later messages arrive before it.
@@ -21,7 +21,7 @@ impl MessageFaultKind for Reorder {
     const MENU_LABEL: LocalizedText =
         LocalizedText { tr: "iletilerinin sırasını boz …", en: "reorder its messages …" };
     const DESCRIPTION: FaultDescription = FaultDescription {
-        name: "reorder_messages",
+        kind: FaultKind::ReorderMessages,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: Raft iletilerinin sırası bozuluyor: {target}",

@@ -6,10 +6,12 @@ use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::kernel::ActorState;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// Resumes a paused target, as SIGCONT does. For example, `resume(etcd(1))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -30,7 +32,7 @@ impl StepAction for Resume {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: "pause", target: self.target.value.to_string() }
+        StepEffect::Ends { what: StepCondition::Paused, target: self.target.value.subject() }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
@@ -48,7 +50,7 @@ impl StepAction for Resume {
 
 /// Reported when a paused target resumes.
 pub(super) const RESUMED: FaultDescription = FaultDescription {
-    name: "resume",
+    kind: FaultKind::Resume,
     effect: FaultEffect::Mends,
     text: LocalizedText { tr: "{target} yeniden çalışıyor", en: "running again: {target}" },
 };

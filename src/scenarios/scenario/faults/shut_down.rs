@@ -10,10 +10,12 @@ use crate::faults::{
 use crate::kernel::{ActorState, Stream};
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `shut_down(node: "n2", for: "5m")`: powers the machine off. With `kubelet.shutdownGracePeriod` the kubelet
 /// first terminates its pods gracefully; by default they are killed with the machine. `recover(node("n2"))`
@@ -31,12 +33,12 @@ impl StepAction for ShutDown {
     const NAME: LocalizedText = LocalizedText { tr: "düğümü kapatma", en: "shutdown" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "shut_down",
+            kind: FaultKind::ShutDown,
             effect: FaultEffect::Changes,
             text: LocalizedText { tr: "{target} kapatılıyor", en: "{target} is being shut down" },
         },
         FaultDescription {
-            name: "off",
+            kind: FaultKind::Off,
             effect: FaultEffect::Silences,
             text: LocalizedText { tr: "{target} kapandı", en: "{target} is off" },
         },
@@ -47,14 +49,14 @@ impl StepAction for ShutDown {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = FaultTarget::Node(self.node.clone()).to_string();
-        StepEffect::Begins { what: "crash", target, lasting: self.lasting }
+        let target = FaultTarget::Node(self.node.clone()).subject();
+        StepEffect::Begins { what: StepCondition::Down, target, lasting: self.lasting }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
         let target = FaultTarget::Node(self.node.clone());
         let slots = cx.processes(&target);
-        let event = cx.report_fault(&Self::DESCRIPTIONS[0], target.to_string(), &slots);
+        let event = cx.report_fault(&Self::DESCRIPTIONS[0], target.subject(), &slots);
         cx.report_stop(&slots);
         cx.shut_down(&Self::DESCRIPTIONS[1], (&self.node.value, slots), self.lasting, event);
     }

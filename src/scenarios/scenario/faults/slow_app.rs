@@ -11,10 +11,10 @@ use crate::faults::{
 use crate::kernel::{Span, Stream};
 use crate::scalar_types::{Duration, ObjectRef};
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, StepAction, StepEffect};
+use crate::steps::{FaultDescription, StepAction, StepCondition, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// Adds latency to an application's responses, for example `slow_app(of: "deployment/database", by: "300ms",
 /// for: "2m")`.
@@ -35,7 +35,7 @@ pub struct SlowApp {
 impl StepAction for SlowApp {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş program", en: "slow program" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "slow_app",
+        kind: FaultKind::SlowApp,
         effect: FaultEffect::Silences,
         text: LocalizedText {
             tr: "arıza: program yavaşladı: {target}",
@@ -49,8 +49,8 @@ impl StepAction for SlowApp {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = self.of.value.to_string();
-        StepEffect::Begins { what: "slow_app", target, lasting: self.lasting }
+        let target = FaultSubject::name(&self.of.value);
+        StepEffect::Begins { what: StepCondition::SlowApp, target, lasting: self.lasting }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -12,11 +12,13 @@ use crate::faults::{
 use crate::kernel::{DurationDistribution, Span, Stream};
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
 use crate::wire::step_reports::FaultOutcome;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `slow_disk(target: etcd(1), fsync: "800ms", for: "1m")`: every sync takes this long.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -34,7 +36,7 @@ impl StepAction for SlowDisk {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş disk", en: "slow disk" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "slow_disk",
+            kind: FaultKind::SlowDisk,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "arıza: disk yavaşladı: {target}",
@@ -42,7 +44,7 @@ impl StepAction for SlowDisk {
             },
         },
         FaultDescription {
-            name: "fast_disk",
+            kind: FaultKind::FastDisk,
             effect: FaultEffect::Mends,
             text: LocalizedText {
                 tr: "disk yine eski hızında: {target}",
@@ -57,8 +59,8 @@ impl StepAction for SlowDisk {
     }
 
     fn effect(&self) -> StepEffect {
-        let target = self.target.value.to_string();
-        StepEffect::Begins { what: "slow_disk", target, lasting: self.lasting }
+        let target = self.target.value.subject();
+        StepEffect::Begins { what: StepCondition::SlowDisk, target, lasting: self.lasting }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

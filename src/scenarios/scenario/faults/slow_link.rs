@@ -14,7 +14,7 @@ use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `slow_link(a: zone("a"), b: zone("b"), latency: "80ms", loss: 0.01)`: adds to the link's normal latency
 /// and loss.
@@ -50,7 +50,7 @@ pub struct SlowLink {
 impl StepAction for SlowLink {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş bağlantı", en: "slow link" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "slow_link",
+        kind: FaultKind::SlowLink,
         effect: FaultEffect::Harms,
         text: LocalizedText {
             tr: "arıza: ağ yavaşladı: {target}",
@@ -91,7 +91,7 @@ impl StepAction for SlowLink {
             duplicate_ppm: self.duplicate.0,
             reorder_ppm: self.reorder.0,
         };
-        let between = format!("{} ~ {} (+{})", self.a, self.b, self.latency);
+        let between = FaultSubject::Link { a: self.a.value.part(), b: self.b.value.part(), extra };
         cx.report_fault(&Self::DESCRIPTIONS[0], between.clone(), &[]);
         let name = self.name.as_ref().map(|name| name.value.as_str());
         let cut = cx.slow((&a, &b), extra, (name, between));

@@ -7,10 +7,12 @@ use crate::context::{FaultEnding, MemberFaultEnding, StepContext};
 use crate::faults::recover;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `stop_member(target: leader(etcd), for: "30s")`: sends SIGTERM. A leader first transfers leadership, which
 /// avoids an election timeout.
@@ -28,12 +30,12 @@ impl StepAction for StopMember {
     const NAME: LocalizedText = LocalizedText { tr: "üyeyi durdurma", en: "member stop" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "stop_member",
+            kind: FaultKind::StopMember,
             effect: FaultEffect::Changes,
             text: LocalizedText { tr: "{target} durduruluyor", en: "{target} is being stopped" },
         },
         FaultDescription {
-            name: "member_stopped",
+            kind: FaultKind::MemberStopped,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "{target} düzgünce durdu",
@@ -41,7 +43,7 @@ impl StepAction for StopMember {
             },
         },
         FaultDescription {
-            name: "member_exited",
+            kind: FaultKind::MemberExited,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "etcd süreci bir hatayla sona erdi: {target}",
@@ -49,7 +51,7 @@ impl StepAction for StopMember {
             },
         },
         FaultDescription {
-            name: "member_panicked",
+            kind: FaultKind::MemberPanicked,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "etcd süreci, bir Raft kuralının çiğnendiğini saptayıp durdu: {target}",
@@ -65,8 +67,8 @@ impl StepAction for StopMember {
 
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
-            what: "crash",
-            target: self.target.value.to_string(),
+            what: StepCondition::Down,
+            target: self.target.value.subject(),
             lasting: self.lasting,
         }
     }

@@ -7,10 +7,12 @@ use crate::context::StepContext;
 use crate::etcd::MemberFault;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect,
+};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `torn_write(target: etcd(1), for: "10s")`: the member crashes during its next write, which only partly
 /// reaches the disk. On restart it truncates the torn record, which it had not acknowledged.
@@ -28,7 +30,7 @@ impl StepAction for TornWrite {
     const NAME: LocalizedText = LocalizedText { tr: "yarım kalan yazma", en: "torn write" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "torn_write",
+            kind: FaultKind::TornWrite,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "arıza: bir sonraki yazmanın ortasında elektrik kesilecek: {target}",
@@ -36,7 +38,7 @@ impl StepAction for TornWrite {
             },
         },
         FaultDescription {
-            name: "write_torn",
+            kind: FaultKind::WriteTorn,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "{target} bir yazmanın ortasında çöktü; günlüğünün (WAL) son kaydı yarım kaldı",
@@ -44,7 +46,7 @@ impl StepAction for TornWrite {
             },
         },
         FaultDescription {
-            name: "log_repaired",
+            kind: FaultKind::LogRepaired,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "{target} yarım kalan kaydı atarak günlüğünü (WAL) onardı",
@@ -60,8 +62,8 @@ impl StepAction for TornWrite {
 
     fn effect(&self) -> StepEffect {
         StepEffect::Begins {
-            what: "crash",
-            target: self.target.value.to_string(),
+            what: StepCondition::Down,
+            target: self.target.value.subject(),
             lasting: self.lasting,
         }
     }

@@ -7,7 +7,7 @@ use crate::context::StepContext;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `authorization_webhook(latency: "2s")`: sets the webhook's latency. Without `latency` the webhook is down.
 /// Applies only if `authorization-mode` includes `Webhook`.
@@ -23,7 +23,7 @@ impl StepAction for AuthorizationWebhook {
         LocalizedText { tr: "yetki webhook'u", en: "authorization webhook" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "authorization_webhook",
+            kind: FaultKind::AuthorizationWebhook,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "yetki webhook'u {target} sonra yanıt veriyor",
@@ -31,7 +31,7 @@ impl StepAction for AuthorizationWebhook {
             },
         },
         FaultDescription {
-            name: "authorization_webhook_down",
+            kind: FaultKind::AuthorizationWebhookDown,
             effect: FaultEffect::Harms,
             text: LocalizedText {
                 tr: "yetki webhook'u yanıt vermiyor ({target})",
@@ -44,8 +44,14 @@ impl StepAction for AuthorizationWebhook {
 
     fn execute(&self, cx: &mut StepContext<'_>) {
         match self.latency {
-            Some(latency) => cx.report_fault(&Self::DESCRIPTIONS[0], latency.to_string(), &[]),
-            None => cx.report_fault(&Self::DESCRIPTIONS[1], "connection refused".to_owned(), &[]),
+            Some(latency) => {
+                cx.report_fault(&Self::DESCRIPTIONS[0], FaultSubject::name(latency), &[])
+            }
+            None => cx.report_fault(
+                &Self::DESCRIPTIONS[1],
+                FaultSubject::name("connection refused"),
+                &[],
+            ),
         };
         cx.set_authorizer(self.latency.map(|latency| latency.0));
     }

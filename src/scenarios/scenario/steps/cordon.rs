@@ -5,8 +5,9 @@ use serde::Deserialize;
 use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultSubject;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `cordon("n2")`: marks the node unschedulable. Running pods are not affected.
@@ -25,7 +26,11 @@ impl StepAction for Cordon {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Begins { what: "cordon", target: self.node.value.clone(), lasting: None }
+        StepEffect::Begins {
+            what: StepCondition::Cordoned,
+            target: FaultSubject::name(&self.node.value),
+            lasting: None,
+        }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -6,8 +6,9 @@ use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultSubject;
 use crate::wire::kubectl_messages::{DrainFlags, KubectlCommand};
 
 /// `drain("n2")`: cordons the node and evicts every pod, waiting where a disruption budget requires it.
@@ -51,7 +52,11 @@ impl StepAction for DrainNode {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Begins { what: "cordon", target: self.node.value.clone(), lasting: None }
+        StepEffect::Begins {
+            what: StepCondition::Cordoned,
+            target: FaultSubject::name(&self.node.value),
+            lasting: None,
+        }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -7,7 +7,7 @@ use crate::context::StepContext;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `election_trial(uneven_logs: true, freeze: true)`: as soon as there is a leader, it broadcasts a last
 /// heartbeat and crashes. From this step on, a leaderless period lasts until every running member knows the
@@ -27,7 +27,7 @@ pub struct ElectionTrial {
 
 /// Describes the end of a trial that freezes the members.
 pub(crate) const TRIAL_OVER: FaultDescription = FaultDescription {
-    name: "trial_over",
+    kind: FaultKind::TrialOver,
     effect: FaultEffect::Changes,
     text: LocalizedText {
         tr: "seçim denemesi bitti, üyeler donduruldu; yeni lider: {target}",
@@ -39,7 +39,7 @@ impl StepAction for ElectionTrial {
     const NAME: LocalizedText = LocalizedText { tr: "seçim denemesi", en: "election trial" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "election_trial",
+            kind: FaultKind::ElectionTrial,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "seçim denemesi başladı: {target} son bir yaşam sinyali gönderip çökecek",
@@ -47,7 +47,7 @@ impl StepAction for ElectionTrial {
             },
         },
         FaultDescription {
-            name: "trial_crash",
+            kind: FaultKind::TrialCrash,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "arıza: lider {target} çöktü",

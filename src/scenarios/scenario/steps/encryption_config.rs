@@ -9,7 +9,7 @@ use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `encryption_config(resources: ["secrets"], providers: [aescbc("key1"), identity])`: restarts the API
 /// servers with this `EncryptionConfiguration`, replacing the previous one. The first provider encrypts new
@@ -63,7 +63,7 @@ impl StepAction for EncryptionConfig {
     const NAME: LocalizedText = LocalizedText { tr: "şifreleme ayarı", en: "encryption" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "encryption_config",
+            kind: FaultKind::EncryptionConfig,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "API sunucuları yeni şifreleme ayarıyla yeniden başladı: {target}",
@@ -71,7 +71,7 @@ impl StepAction for EncryptionConfig {
             },
         },
         FaultDescription {
-            name: "encryption_refused",
+            kind: FaultKind::EncryptionRefused,
             effect: FaultEffect::Fails,
             text: LocalizedText {
                 tr: "şifreleme ayarı uygulanmadı; uygulansaydı şunlarla yazılmış veriler okunamazdı: {target}",
@@ -94,9 +94,11 @@ impl StepAction for EncryptionConfig {
             format!("{}: {}", names.collect::<Vec<_>>().join(" "), provider_names.join(", "));
         let encryption =
             EncryptionConfiguration::new(vec![EncryptionRule { resources, providers }]);
-        if let Err(missing) = cx.encrypt(&Self::DESCRIPTIONS[0], target, &encryption) {
+        if let Err(missing) =
+            cx.encrypt(&Self::DESCRIPTIONS[0], FaultSubject::name(target), &encryption)
+        {
             let missing: Vec<&str> = missing.iter().map(|prefix| provider_name(prefix)).collect();
-            cx.report_fault(&Self::DESCRIPTIONS[1], missing.join(", "), &[]);
+            cx.report_fault(&Self::DESCRIPTIONS[1], FaultSubject::name(missing.join(", ")), &[]);
         }
     }
 }

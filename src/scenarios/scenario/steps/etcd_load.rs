@@ -16,8 +16,8 @@ use crate::scalar_types::{Duration, Rps};
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::etcd_load_messages::{EtcdLoadOperation, EtcdLoadSpec};
+use crate::wire::{FaultEffect, FaultKind};
 
 /// Generates client load on etcd, for example `etcd_load("60s")` or `etcd_load(duration: "1m", clients: 8,
 /// rate: 50, mix: (put: 1, get: 1))`. Clients send requests directly to the members, and every response is
@@ -88,7 +88,7 @@ impl Mix {
 impl StepAction for EtcdLoad {
     const NAME: LocalizedText = LocalizedText { tr: "etcd yükü", en: "etcd load" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "etcd_load",
+        kind: FaultKind::EtcdLoad,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "istemciler etcd'ye istek göndermeye başladı (süre: {target})",
@@ -143,7 +143,7 @@ impl StepAction for EtcdLoad {
             mix: self.mix.as_ref().map_or(DEFAULT_MIX, |mix| mix.value).weights(),
         };
         if !load.members.is_empty() {
-            let event = cx.report_fault(&Self::DESCRIPTIONS[0], self.target_text(), &[]);
+            let event = cx.report_fault(&Self::DESCRIPTIONS[0], self.subject(), &[]);
             cx.start_etcd_load(event, load);
         }
     }

@@ -11,10 +11,10 @@ use crate::kernel::Slot;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::etcd::{CompactRequest, EtcdRequest};
 use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
 use crate::wire::kubectl_messages::KubectlCommand;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `etcdctl("alarm list")`, `etcdctl("get /registry/pods --prefix --keys-only --consistency=s
 /// --endpoints=etcd-2")`: runs an etcdctl command line. Supports `get`, `put`, `del`, `txn`, `watch`,
@@ -30,7 +30,7 @@ pub struct RunEtcdctl {
 
 /// Reports that a removed member cannot be started.
 pub(crate) const STAYS_REMOVED: FaultDescription = FaultDescription {
-    name: "stays_removed",
+    kind: FaultKind::StaysRemoved,
     effect: FaultEffect::Harms,
     text: LocalizedText {
         tr: "{target} başlayamadı: kümeden çıkarılan üye ancak `etcdctl member add` ile geri döner",
@@ -54,7 +54,7 @@ impl StepAction for RunEtcdctl {
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         // The etcd member reports this event itself when it learns that `member remove` has removed it.
         FaultDescription {
-            name: "member_removed",
+            kind: FaultKind::MemberRemoved,
             effect: FaultEffect::Silences,
             text: LocalizedText {
                 tr: "{target} etcd kümesinden çıkarıldığını öğrendi ve durdu",

@@ -8,7 +8,7 @@ use crate::schema::Rate;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `load_change("customers", constant(200))`: the new rate curve starts at the time of the step.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -22,7 +22,7 @@ pub struct LoadChange {
 impl StepAction for LoadChange {
     const NAME: LocalizedText = LocalizedText { tr: "yük değişimi", en: "load change" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "load_change",
+        kind: FaultKind::LoadChange,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "yük değişti: {target} adlı istemci",
@@ -42,7 +42,8 @@ impl StepAction for LoadChange {
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {
-        let event = cx.report_fault(&Self::DESCRIPTIONS[0], self.traffic.value.clone(), &[]);
+        let client = FaultSubject::Client(self.traffic.value.as_str().into());
+        let event = cx.report_fault(&Self::DESCRIPTIONS[0], client, &[]);
         cx.set_rate(event, &self.traffic.value, self.rate.value.curve(false));
     }
 }

@@ -47,9 +47,10 @@ use crate::context::StepContext;
 use crate::faults::{self, Fault, FaultTargets};
 use crate::kernel::Stream;
 use crate::simulation_texts::{Lang, LocalizedText};
+use crate::wire::{FaultKind, FaultSubject};
 
 pub use dashboard_menu_actions::{OfferedAction, SelectedTarget};
-pub use step_trait::{FaultDescription, StepAction, StepEffect};
+pub use step_trait::{FaultDescription, StepAction, StepCondition, StepEffect};
 
 /// Generates a random fault of one kind.
 type FaultGenerator = fn(&mut Stream, &FaultTargets) -> Option<Action>;
@@ -110,6 +111,14 @@ macro_rules! actions {
                 match self {
                     $(Action::$fault(act) => act.target_text(),)+
                     $(Action::$step(act) => act.target_text(),)+
+                }
+            }
+
+            /// The action's target as a value.
+            pub fn subject(&self) -> FaultSubject {
+                match self {
+                    $(Action::$fault(act) => act.subject(),)+
+                    $(Action::$step(act) => act.subject(),)+
                 }
             }
 
@@ -265,9 +274,9 @@ impl Action {
     }
 }
 
-/// Looks up the description of a fault or recovery by its name in traces.
-pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
-    Action::EVENTS.iter().copied().flatten().find(|description| description.name == name)
+/// Looks up the description of a fault or recovery.
+pub fn fault_description(kind: FaultKind) -> Option<&'static FaultDescription> {
+    Action::EVENTS.iter().copied().flatten().find(|description| description.kind == kind)
 }
 
 #[cfg(test)]
@@ -285,12 +294,20 @@ mod tests {
             assert_translation_complete(word, *name);
         }
         for description in Action::EVENTS.iter().copied().flatten() {
-            assert_translation_complete(description.name, description.text);
+            assert_translation_complete(description.kind.name(), description.text);
             assert_eq!(
                 crate::simulation_texts::extract_placeholder_names(description.text.en),
                 ["target"],
                 "{}",
-                description.name
+                description.kind.name()
+            );
+        }
+        for kind in FaultKind::ALL {
+            // No step reports etcd's alarm.
+            assert_eq!(
+                fault_description(*kind).is_some(),
+                *kind != FaultKind::EtcdFull,
+                "{kind:?}"
             );
         }
         let mut keywords = Action::WORDS.to_vec();
@@ -313,7 +330,10 @@ mod tests {
             for _ in 0..50 {
                 let fault = draw(&mut rng, &targets).expect("a fault target");
                 assert_eq!(fault.word(), *word);
-                assert!(fault_description(word).is_some(), "{word} has no text");
+                assert!(
+                    FaultKind::ALL.iter().any(|kind| kind.name() == *word),
+                    "{word} has no kind"
+                );
                 let mut current = fault;
                 for round in 0.. {
                     assert!(round < 40, "shrinking {current:?} never ends");

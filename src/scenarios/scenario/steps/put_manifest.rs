@@ -9,7 +9,7 @@ use crate::schema::ManifestSource;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `put_manifest(node: "n1", manifest: inline(r#"…"#))`: writes the pods to the node's
 /// `/etc/kubernetes/manifests`, and its kubelet runs them as static pods. The mirror pod of `web` is
@@ -25,7 +25,7 @@ pub struct PutManifest {
 impl StepAction for PutManifest {
     const NAME: LocalizedText = LocalizedText { tr: "statik pod", en: "static pod" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "put_manifest",
+        kind: FaultKind::PutManifest,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "kubelet'in klasörüne bildirim dosyası konuyor: {target}",

@@ -10,7 +10,7 @@ use crate::scalar_types::ObjectRef;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind};
 
 /// `remove_manifest(node: "n1", pod: "pod/web")`: deletes a file written by `put_manifest`, which stops the
 /// pod. Use the name in the manifest, without the node suffix.
@@ -26,7 +26,7 @@ impl StepAction for RemoveManifest {
     const NAME: LocalizedText =
         LocalizedText { tr: "statik podu kaldırma", en: "static pod removed" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "remove_manifest",
+        kind: FaultKind::RemoveManifest,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "kubelet'in klasöründen bildirim dosyası siliniyor: {target}",

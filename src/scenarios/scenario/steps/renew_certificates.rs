@@ -6,8 +6,8 @@ use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
-use crate::wire::FaultEffect;
 use crate::wire::apiserver_messages::ExternalChange;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `renew_certificates()`: runs `kubeadm certs renew all` and restarts the control plane. The new
 /// certificates are valid for `certificateValidityPeriod` (default: one year).
@@ -18,7 +18,7 @@ impl StepAction for RenewCertificates {
     const NAME: LocalizedText =
         LocalizedText { tr: "sertifika yenileme", en: "renew certificates" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "renew_certificates",
+        kind: FaultKind::RenewCertificates,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "kubeadm certs renew {target}: sertifikalar yenilendi",
@@ -29,7 +29,7 @@ impl StepAction for RenewCertificates {
     fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
     fn execute(&self, cx: &mut StepContext<'_>) {
-        cx.report_fault(&Self::DESCRIPTIONS[0], "all".to_owned(), &[]);
+        cx.report_fault(&Self::DESCRIPTIONS[0], FaultSubject::name("all"), &[]);
         cx.tell_api_servers(ExternalChange::CertificatesRenewed);
     }
 }

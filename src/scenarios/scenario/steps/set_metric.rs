@@ -7,7 +7,7 @@ use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `set_metric("queue_length", 120)`: sets the value that the custom and external metrics adapters return for
 /// this name. For a `Pods` metric it is the total, divided equally among the ready pods. Requires the
@@ -23,7 +23,7 @@ pub struct SetMetric {
 impl StepAction for SetMetric {
     const NAME: LocalizedText = LocalizedText { tr: "ölçüm değişimi", en: "metric change" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "set_metric",
+        kind: FaultKind::SetMetric,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "ölçüm değişti: {target}", en: "a metric changed: {target}"
@@ -38,8 +38,8 @@ impl StepAction for SetMetric {
 
     fn execute(&self, cx: &mut StepContext<'_>) {
         let SetMetric { name, value } = self;
-        let event =
-            cx.report_fault(&Self::DESCRIPTIONS[0], format!("{} = {value}", name.value), &[]);
+        let metric = FaultSubject::Metric { name: name.value.as_str().into(), value: *value };
+        let event = cx.report_fault(&Self::DESCRIPTIONS[0], metric, &[]);
         cx.set_metric(event, &name.value, i64::from(*value) * 1000);
     }
 }

@@ -7,8 +7,8 @@ use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::etcd::Revision;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 use super::encryption_config::provider_name;
 
@@ -36,7 +36,7 @@ impl StepAction for SnapshotRestore {
     const NAME: LocalizedText = LocalizedText { tr: "etcd'yi geri yükleme", en: "etcd restore" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "snapshot_restore",
+            kind: FaultKind::SnapshotRestore,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "etcdutl snapshot restore: yedekten yeni bir etcd kümesi kuruldu: {target}",
@@ -44,7 +44,7 @@ impl StepAction for SnapshotRestore {
             },
         },
         FaultDescription {
-            name: "snapshot_missing",
+            kind: FaultKind::SnapshotMissing,
             effect: FaultEffect::Fails,
             text: LocalizedText {
                 tr: "etcdutl snapshot restore: böyle bir yedek dosyası yok: {target}",
@@ -52,7 +52,7 @@ impl StepAction for SnapshotRestore {
             },
         },
         FaultDescription {
-            name: "snapshot_sealed",
+            kind: FaultKind::SnapshotSealed,
             effect: FaultEffect::Fails,
             text: LocalizedText {
                 tr: "yedek geri yüklenmedi; API sunucularında artık bulunmayan anahtarlarla şifrelendiği için okunamazdı: {target}",
@@ -60,7 +60,7 @@ impl StepAction for SnapshotRestore {
             },
         },
         FaultDescription {
-            name: "snapshot_minority",
+            kind: FaultKind::SnapshotMinority,
             effect: FaultEffect::Fails,
             text: LocalizedText {
                 tr: "yeni etcd kümesi lider seçemez; makinesi çalışan üyeler çoğunluğu sağlamıyor: {target}",
@@ -82,21 +82,25 @@ impl StepAction for SnapshotRestore {
         let bump = Revision::from(self.bump_revision);
         match cx.lacks_keys_of(name) {
             None => {
-                cx.report_fault(&Self::DESCRIPTIONS[1], name.clone(), &[]);
+                cx.report_fault(&Self::DESCRIPTIONS[1], FaultSubject::name(name), &[]);
             }
             Some(missing) if !missing.is_empty() => {
                 let missing: Vec<&str> =
                     missing.iter().map(|prefix| provider_name(prefix)).collect();
                 cx.report_fault(
                     &Self::DESCRIPTIONS[2],
-                    format!("{name} ({})", missing.join(", ")),
+                    FaultSubject::name(format!("{name} ({})", missing.join(", "))),
                     &[],
                 );
             }
             Some(_) => {
                 let (started, total) = cx.restore_snapshot(&Self::DESCRIPTIONS[0], name, bump);
                 if started * 2 <= total {
-                    cx.report_fault(&Self::DESCRIPTIONS[3], format!("{started}/{total}"), &[]);
+                    cx.report_fault(
+                        &Self::DESCRIPTIONS[3],
+                        FaultSubject::name(format!("{started}/{total}")),
+                        &[],
+                    );
                 }
             }
         }

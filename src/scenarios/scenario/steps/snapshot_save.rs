@@ -7,7 +7,7 @@ use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `snapshot_save("night")`: saves a snapshot from the first running etcd member to a file outside the
 /// cluster.
@@ -21,7 +21,7 @@ impl StepAction for SnapshotSave {
     const NAME: LocalizedText = LocalizedText { tr: "etcd yedeği", en: "etcd backup" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[
         FaultDescription {
-            name: "snapshot_save",
+            kind: FaultKind::SnapshotSave,
             effect: FaultEffect::Changes,
             text: LocalizedText {
                 tr: "etcdctl snapshot save: etcd'nin anlık görüntüsü alındı: {target}",
@@ -29,7 +29,7 @@ impl StepAction for SnapshotSave {
             },
         },
         FaultDescription {
-            name: "snapshot_not_saved",
+            kind: FaultKind::SnapshotNotSaved,
             effect: FaultEffect::Fails,
             text: LocalizedText {
                 tr: "etcdctl snapshot save: anlık görüntü alınamadı, hiçbir üye yanıt vermiyor: {target}",
@@ -51,7 +51,7 @@ impl StepAction for SnapshotSave {
     fn execute(&self, cx: &mut StepContext<'_>) {
         let saved = cx.save_snapshot(&self.name.value);
         let description = &Self::DESCRIPTIONS[usize::from(!saved)];
-        cx.report_fault(description, self.name.value.clone(), &[]);
+        cx.report_fault(description, FaultSubject::name(&self.name), &[]);
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -4,7 +4,7 @@ use crate::check::{DeclaredNames, ScenarioChecker};
 use crate::context::StepContext;
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
-use crate::wire::FaultEffect;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 use super::{OfferedAction, SelectedTarget};
 
@@ -32,10 +32,12 @@ pub trait StepAction {
 
     /// The target in scenario syntax: `n2`, `deployment/web`, `node("n2")`. Empty if there is none.
     fn target_text(&self) -> String {
-        match self.effect() {
-            StepEffect::Begins { target, .. } | StepEffect::Ends { target, .. } => target,
-            StepEffect::Once => String::new(),
-        }
+        self.effect().target().map(|target| target.to_string()).unwrap_or_default()
+    }
+
+    /// The target as a value, which narration can translate.
+    fn subject(&self) -> FaultSubject {
+        self.effect().target().unwrap_or_else(|| FaultSubject::name(self.target_text()))
     }
 
     /// Registers the names that this step defines for other steps.
@@ -53,12 +55,44 @@ pub trait StepAction {
 /// Describes a fault or another change to the cluster.
 #[derive(Debug)]
 pub struct FaultDescription {
-    /// The event's name in traces.
-    pub name: &'static str,
+    /// What is reported.
+    pub kind: FaultKind,
     /// The effect on the target.
     pub effect: FaultEffect,
     /// The message template, with a `{target}` placeholder.
     pub text: LocalizedText,
+}
+
+/// An ongoing condition. It pairs the step that begins it with the step that ends it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum StepCondition {
+    /// A process is down, until `recover`.
+    Down,
+    /// A process is paused, until `resume`.
+    Paused,
+    /// A network, clock or message fault is active, until `heal`.
+    UntilHealed,
+    /// A node is cordoned, until `uncordon`.
+    Cordoned,
+    /// Programs hang.
+    Hang,
+    /// Programs report that they are not ready.
+    NotReady,
+    /// Programs answer slowly.
+    SlowApp,
+    /// An etcd member's disk is slow.
+    SlowDisk,
+    /// An image cannot be pulled.
+    ImagePullFailure,
+}
+
+impl StepEffect {
+    fn target(self) -> Option<FaultSubject> {
+        match self {
+            StepEffect::Begins { target, .. } | StepEffect::Ends { target, .. } => Some(target),
+            StepEffect::Once => None,
+        }
+    }
 }
 
 /// Whether a step starts or ends an ongoing condition.
@@ -68,18 +102,18 @@ pub enum StepEffect {
     Once,
     /// Starts a condition.
     Begins {
-        /// The kind of condition: `crash`, `partition`, ….
-        what: &'static str,
+        /// The kind of condition.
+        what: StepCondition,
         /// The target; empty if it has no name.
-        target: String,
+        target: FaultSubject,
         /// The duration, if the condition ends automatically.
         lasting: Option<Duration>,
     },
     /// Ends a condition.
     Ends {
         /// The kind of condition.
-        what: &'static str,
+        what: StepCondition,
         /// The target; empty means all.
-        target: String,
+        target: FaultSubject,
     },
 }

@@ -5,8 +5,9 @@ use serde::Deserialize;
 use crate::check::ScenarioChecker;
 use crate::context::StepContext;
 use crate::simulation_texts::LocalizedText;
-use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepCondition, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultSubject;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `uncordon("n2")`: marks the node schedulable again.
@@ -25,7 +26,10 @@ impl StepAction for Uncordon {
     }
 
     fn effect(&self) -> StepEffect {
-        StepEffect::Ends { what: "cordon", target: self.node.value.clone() }
+        StepEffect::Ends {
+            what: StepCondition::Cordoned,
+            target: FaultSubject::name(&self.node.value),
+        }
     }
 
     fn execute(&self, cx: &mut StepContext<'_>) {

@@ -11,8 +11,8 @@ use crate::schema::Scalar;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{Action, FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
-use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::{FaultEffect, FaultKind, FaultSubject};
 
 /// `write(of: "pod/db-0", path: "/var/lib/db/rows", text: "42")`: writes the text to the file as soon as the
 /// container runs. The pod's volumes determine where it is stored. Use the `data` expectation to check that
@@ -45,7 +45,7 @@ impl WriteFile {
 impl StepAction for WriteFile {
     const NAME: LocalizedText = LocalizedText { tr: "dosya yazma", en: "writing a file" };
     const DESCRIPTIONS: &'static [FaultDescription] = &[FaultDescription {
-        name: "write",
+        kind: FaultKind::Write,
         effect: FaultEffect::Changes,
         text: LocalizedText {
             tr: "program dosya yazıyor: {target}",
@@ -63,7 +63,10 @@ impl StepAction for WriteFile {
             return cx.later(RETRY_INTERVAL, Action::Write(self.clone()));
         }
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let target = format!("{}:{}", self.of.value, self.path);
+        let target = FaultSubject::File {
+            of: self.of.value.to_string().into(),
+            path: self.path.to_string().into(),
+        };
         let event = cx.tell_of_pods(&Self::DESCRIPTIONS[0], target, keys);
         for pod in pods {
             let Some(slot) = cx.runtime_of(&pod.spec.node_name) else { continue };

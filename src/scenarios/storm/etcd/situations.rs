@@ -4,7 +4,7 @@ use crate::observe::{FactKind, Situation};
 use crate::runner::Run;
 use crate::storm::RareSituation;
 use crate::ui_texts::LocalizedText;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 macro_rules! situations {
     ($($observed:ident $tr:literal $en:literal;)+ @extra $($name:literal $extra_tr:literal $extra_en:literal $is_reached:expr;)+) => {
@@ -42,7 +42,7 @@ situations! {
     "single-member-grown" "tek üyeli kümeye ikinci bir üye eklendi" "a cluster of one member got a second one"
         |run| member_counts_after(run, "add").any(|members| members == 2);
     "log-repaired" "bir üye yarım kalmış bir yazmayı onardı" "a member repaired a torn write"
-        |run| has_fault_note(run, "log_repaired");
+        |run| has_fault_note(run, FaultKind::LogRepaired);
 }
 
 /// The member count in the output of each successful `etcdctl member VERB`.
@@ -53,10 +53,10 @@ fn member_counts_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
     matching.filter_map(|(_, answer)| Some(answer.as_ref().ok()?.matches("etcd-").count()))
 }
 
-fn has_fault_note(run: &Run, expected: &str) -> bool {
+fn has_fault_note(run: &Run, expected: FaultKind) -> bool {
     let mut facts = run.seen().into_iter().flat_map(|observation| observation.facts.iter());
     facts.any(
-        |(_, fact)| matches!(&fact.what, FactKind::Noted(Note::Fault { name, .. }) if *name == expected),
+        |(_, fact)| matches!(&fact.what, FactKind::Noted(Note::Fault { kind, .. }) if *kind == expected),
     )
 }
 

@@ -11,7 +11,7 @@ fn make_marker(secs: u64, name: &str) -> TimeMarker {
         kind: MarkKind::Bookmark,
         name,
         alias: String::new(),
-        target_text: String::new(),
+        target: crate::wire::FaultSubject::NONE,
         note: String::new(),
     }
 }

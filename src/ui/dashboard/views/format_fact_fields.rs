@@ -78,8 +78,10 @@ fn format_field_value(fact: &FactFields, name: &str, value: &str, lang: Lang) ->
     if fact.what == "request.lost" && name == "reason" {
         return fact_sentence::loss_reason_text(value, lang).to_owned();
     }
-    if fact.what == "fault" && name == "target" {
-        return fact_sentence::describe_target(value, lang);
+    if let Some((_, target)) = &fact.fault
+        && name == "target"
+    {
+        return fact_sentence::describe_target(target, lang);
     }
     let entry = VALUE_LABELS.iter().find(|(field, entry, _)| *field == name && *entry == value);
     entry.map_or_else(|| value.to_owned(), |(.., label)| label.text(lang).to_owned())
@@ -92,7 +94,7 @@ mod tests {
     #[test]
     fn lost_request_fields_are_translated() {
         let fields = vec![("client", "c".to_owned()), ("reason", "timed-out".to_owned())];
-        let fact = FactFields { what: "request.lost", object: None, fields };
+        let fact = FactFields { what: "request.lost", object: None, fields, fault: None };
         let actual = super::format_fields(&fact, Lang::Tr);
         let expected = [("istemci", "c"), ("neden", "zaman aşımı")];
         assert!(actual.iter().map(|(a, b)| (a.as_str(), b.as_str())).eq(expected), "{actual:?}");

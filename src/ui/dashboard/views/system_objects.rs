@@ -36,14 +36,14 @@ pub(super) struct SystemObjectFilter<'s> {
 impl<'s> SystemObjectFilter<'s> {
     pub(super) fn new(cx: &'s ViewContext<'s>) -> Self {
         let targets = cx.seen.facts.iter().filter_map(|(_, fact)| match &fact.what {
-            FactKind::Noted(Note::Fault { target, .. }) => Some(target.as_str()),
-            FactKind::Noted(Note::Kubectl { command, .. }) => Some(command.sent.as_str()),
+            FactKind::Noted(Note::Fault { target, .. }) => Some(target.to_string()),
+            FactKind::Noted(Note::Kubectl { command, .. }) => Some(command.sent.to_string()),
             FactKind::Noted(_) | FactKind::Changed(_) => None,
         });
         let system = well_known_constants::NS_KUBE_SYSTEM;
         let targets = targets.filter(|text| text.contains(system.as_str()));
-        let texts = targets.chain([cx.run.plan().title.as_str()]);
-        SystemObjectFilter { cx, mentions: texts.map(str::to_lowercase).collect() }
+        let texts = targets.chain([cx.run.plan().title.clone()]);
+        SystemObjectFilter { cx, mentions: texts.map(|text| text.to_lowercase()).collect() }
     }
 
     /// Whether an object is a healthy system object that is irrelevant to the scenario.

@@ -7,19 +7,19 @@ use crate::kernel::Slot;
 use crate::observe::{Fact, FactKind};
 use crate::runner::{HostFailure, Run, VerdictCause};
 use crate::simulation_texts::Lang;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 /// The exit of a process that no step asked for, such as that of a removed etcd member.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct ProcessExit {
-    name: &'static str,
+    kind: FaultKind,
     process: Slot,
 }
 
 impl ProcessExit {
     fn of_fact(fact: &Fact) -> Option<ProcessExit> {
-        let FactKind::Noted(Note::Fault { name, actors, .. }) = &fact.what else { return None };
-        actors.contains(&fact.actor).then_some(ProcessExit { name, process: fact.actor })
+        let FactKind::Noted(Note::Fault { kind, actors, .. }) = &fact.what else { return None };
+        actors.contains(&fact.actor).then_some(ProcessExit { kind: *kind, process: fact.actor })
     }
 
     pub(super) fn of(run: &Run, finding: &Finding) -> Option<ProcessExit> {
@@ -36,7 +36,7 @@ impl ProcessExit {
         };
         let findings = explain(replay, &Subject::Cluster, Lang::En).diagnosis;
         let mut exits = findings.iter().filter_map(|finding| ProcessExit::of(replay, finding));
-        exits.any(|exit| exit == self || exit.name == self.name && !is_original(exit))
+        exits.any(|exit| exit == self || exit.kind == self.kind && !is_original(exit))
     }
 }
 

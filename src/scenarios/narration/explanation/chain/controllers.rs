@@ -10,9 +10,9 @@ use crate::kernel::SimTime;
 use crate::observe::{FactId, build_causal_chain};
 use crate::simulation_texts::decisions::DeletionText;
 use crate::simulation_texts::waits::{ChainText, WaitText};
-use crate::wire::Note;
 use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::setting_definition::SettingValue as _;
+use crate::wire::{FaultKind, Note};
 
 use super::super::explainer::name;
 use super::{Args, Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
@@ -33,7 +33,7 @@ impl<'r> Explainer<'r> {
         let mut causes =
             build_causal_chain(&self.observation.facts, id).into_iter().map(|entry| entry.fact);
         let metric_step = causes.find(|cause| {
-            matches!(self.note(*cause), Some(Note::Fault { name: "set_metric", .. }))
+            matches!(self.note(*cause), Some(Note::Fault { kind: FaultKind::SetMetric, .. }))
         });
         // The sync that wrote this fact may have repeated an earlier decision, so its time is the fact's.
         let reasons = sentences.into_iter().map(|text| (self.time_of(id), text, None)).collect();

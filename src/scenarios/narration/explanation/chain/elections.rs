@@ -11,7 +11,7 @@ use crate::wire::etcd::EtcdRequest;
 use crate::wire::etcd::member_number;
 use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, VoteRefusal};
 use crate::wire::setting_values::parse_range;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::diagnosis::{group_of_lease, is_transfer_term};
 use super::{Args, DelayText, Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind};
@@ -115,7 +115,7 @@ impl Explainer<'_> {
     /// The command or graceful stop that made the leader transfer its leadership just before the fact `effect`.
     pub(crate) fn transfer_request(&self, effect: FactId) -> Option<FactId> {
         let request = self.latest_note(effect, |note| {
-            matches!(note, Note::Fault { name: "stop_member", .. })
+            matches!(note, Note::Fault { kind: FaultKind::StopMember, .. })
                 || matches!(note, Note::Kubectl { command, outcome: None } if matches!(command.etcd_request(), Some(EtcdRequest::MoveLeader(_))))
         })?;
         let delay = self.time_of(effect).since(self.time_of(request));

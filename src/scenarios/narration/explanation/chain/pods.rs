@@ -8,7 +8,7 @@ use crate::kernel::{Span, StableSort as _};
 use crate::observe::FactId;
 use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::setting_definition::SettingValue as _;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::diagnosis::{containers_of, probes_of};
 use super::{DelayText, Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind};
@@ -211,7 +211,7 @@ impl Explainer<'_> {
         let (field, probe) = probes_of(container).find(|(field, _)| *field == "readinessProbe")?;
         let fault = self.pod_fault(
             &key,
-            &["hang", "not_ready", "slow_app"],
+            &[FaultKind::Hang, FaultKind::NotReady, FaultKind::SlowApp],
             (status.state.running.as_ref()?.started_at.0, at),
         );
         let failures =

@@ -7,10 +7,10 @@ use crate::kernel::{ActorState, Slot, Span};
 use crate::observe::FactId;
 use crate::runner::{ControlPlaneOutage, control_plane_outage};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
-use crate::wire::FaultEffect;
 use crate::wire::Note;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::{FaultEffect, FaultKind};
 
 use super::recorded_faults::earliest_causes;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, STARTUP_TIME};
@@ -86,7 +86,7 @@ impl Explainer<'_> {
         let fault = self.stop_fault(slot);
         let key = match fault.and_then(|id| self.note(id)) {
             _ if state == ActorState::Paused => ControlPlaneDiagnosis::ProcessPaused,
-            Some(Note::Fault { name: "member_stopped", .. }) => {
+            Some(Note::Fault { kind: FaultKind::MemberStopped, .. }) => {
                 ControlPlaneDiagnosis::ProcessStopped
             }
             Some(_) | None => ControlPlaneDiagnosis::ProcessDown,
@@ -326,7 +326,7 @@ impl Explainer<'_> {
         } else {
             (
                 ControlPlaneDiagnosis::Unauthorized,
-                self.named_fault(self.end(), "renew_certificates") > Some(id),
+                self.latest_fault(self.end(), FaultKind::RenewCertificates) > Some(id),
             )
         };
         let key = if denial.needed.is_empty() && key == ControlPlaneDiagnosis::Forbidden {

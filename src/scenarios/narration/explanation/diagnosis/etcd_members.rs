@@ -6,7 +6,7 @@ use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::{FactId, Observation};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::{Args, Condition, Explainer, Finding};
 
@@ -54,12 +54,12 @@ impl<'r> Explainer<'r> {
 
     /// The fault that slowed a member's disk just before `before`.
     pub(crate) fn slow_disk(&self, slot: Slot, before: FactId) -> Option<FactId> {
-        let latest = |wanted: &str| {
+        let latest = |wanted: FaultKind| {
             self.latest_note(before, |note| {
-                matches!(note, Note::Fault { name, actors, .. } if *name == wanted && actors.contains(&slot))
+                matches!(note, Note::Fault { kind, actors, .. } if *kind == wanted && actors.contains(&slot))
             })
         };
-        latest("slow_disk").filter(|slow| Some(*slow) > latest("fast_disk"))
+        latest(FaultKind::SlowDisk).filter(|slow| Some(*slow) > latest(FaultKind::FastDisk))
     }
 
     /// Whether the API server of a process waits for this member. It uses the member on its own machine, or

@@ -13,7 +13,7 @@ use crate::observe::{FactId, is_system_pod};
 use crate::runtime::{ContainerRun, LogCursor};
 use crate::simulation_texts::LocalizedText;
 use crate::simulation_texts::diagnosis::ContainerDiagnosis;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::containers::{PodContainer, index_of, quote, quote_end};
 use super::explainer::versions;
@@ -68,7 +68,7 @@ impl Explainer<'_> {
         let memory_limit = container.resources.limits.get(&names::MEMORY);
         if exit.reason == "OOMKilled" {
             self.out_of_memory(id, period.1)
-        } else if let Some(fault) = self.pod_fault(&key, &["container_crash"], period) {
+        } else if let Some(fault) = self.pod_fault(&key, &[FaultKind::ContainerCrash], period) {
             self.problem(ContainerDiagnosis::Exited, args).caused_by(Some(fault))
         } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
             // The kubelet does not know when such a container ended, and may leave `finishedAt` empty.
@@ -294,7 +294,8 @@ impl Explainer<'_> {
     fn out_of_memory(&self, id: PodContainer<'_>, at: SimTime) -> Finding {
         let (pod, container) = id;
         let limit = container.resources.limits.get(&names::MEMORY).map(ToString::to_string);
-        let leak = self.pod_fault(&pod.metadata.key(), &["memory_leak"], (SimTime::ZERO, at));
+        let leak =
+            self.pod_fault(&pod.metadata.key(), &[FaultKind::MemoryLeak], (SimTime::ZERO, at));
         let needed =
             self.runs(id).last().and_then(|run| run.model.memory).filter(|_| leak.is_none());
         let text = match (&limit, needed) {

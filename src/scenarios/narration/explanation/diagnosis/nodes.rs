@@ -11,8 +11,8 @@ use crate::runner::Run;
 use crate::runtime::Runtime;
 use crate::simulation_texts::diagnosis::NodeDiagnosis;
 use crate::simulation_texts::waits::WaitText;
-use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
+use crate::wire::{FaultKind, Note};
 
 use super::explainer::grouped;
 use super::waits::WaitKind;
@@ -102,8 +102,11 @@ pub(super) fn format_taint(taint: &Taint) -> String {
 }
 
 /// The faults that use up memory, disk space or inodes, and PIDs.
-const PRESSURE_FAULTS: [&[&str]; 3] =
-    [&["memory_leak"], &["fill_disk", "fill_inodes"], &["process_leak"]];
+const PRESSURE_FAULTS: [&[FaultKind]; 3] = [
+    &[FaultKind::MemoryLeak],
+    &[FaultKind::FillDisk, FaultKind::FillInodes],
+    &[FaultKind::ProcessLeak],
+];
 
 impl<'r> Explainer<'r> {
     /// The kubelet and the container runtime of a node.
@@ -347,12 +350,12 @@ impl<'r> Explainer<'r> {
         let index = kinds.iter().position(|kind| node.status.conditions.is_true(kind))?;
         let (condition, node_name) = (&kinds[index], &node.metadata.name);
         let fault = self.latest_note(self.end(), |note| {
-            let Note::Fault { name, machines, pods, .. } = note else { return false };
+            let Note::Fault { kind, machines, pods, .. } = note else { return false };
             let ran_here = |key| {
                 self.transition(self.end(), key, |pod: &Pod| pod.spec.node_name == *node_name)
                     .is_some()
             };
-            PRESSURE_FAULTS[index].contains(name)
+            PRESSURE_FAULTS[index].contains(kind)
                 && (machines.contains(node_name) || pods.iter().any(ran_here))
         });
         let cause = self.transition(self.end(), &node.metadata.key(), |node: &Node| {

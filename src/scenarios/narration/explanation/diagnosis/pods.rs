@@ -10,7 +10,7 @@ pub use crate::runner::OVERLOAD_LATENCY;
 use crate::runner::{UnhealthyReason, VerdictCause, has_failed_recently, has_recent_restart};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::PodDiagnosis;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::containers::may_fail_again;
 use super::list;
@@ -315,10 +315,10 @@ impl Explainer<'_> {
     pub(super) fn serving_problem(&self, pod: &Pod) -> Option<Finding> {
         let key = pod.metadata.key();
         let args: Args<'_> = &[("pod", &name(Kind::Pod, &key))];
-        let fault = |names: &[&str]| self.pod_fault(&key, names, (SimTime::ZERO, self.now));
+        let fault = |kinds: &[FaultKind]| self.pod_fault(&key, kinds, (SimTime::ZERO, self.now));
         match self.activity(pod)? {
             PodActivity::Hangs => {
-                let cause = fault(&["hang", "not_ready"]);
+                let cause = fault(&[FaultKind::Hang, FaultKind::NotReady]);
                 let probe = pod
                     .spec
                     .containers
@@ -337,7 +337,7 @@ impl Explainer<'_> {
             }
             PodActivity::Lags => {
                 let finding = self.problem(PodDiagnosis::Slow, args).classified(Condition::PodSlow);
-                Some(finding.caused_by(fault(&["slow_app"])))
+                Some(finding.caused_by(fault(&[FaultKind::SlowApp])))
             }
             PodActivity::Works(delay) if delay > OVERLOAD_LATENCY => self.overloaded_pod(pod),
             PodActivity::Fetches(_)

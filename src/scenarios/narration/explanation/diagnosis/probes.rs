@@ -6,6 +6,7 @@ use crate::kernel::{SimTime, Span};
 use crate::runner::{ClosedPort, closed_port, container_with_unknown_probe_port};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::ProbeDiagnosis;
+use crate::wire::FaultKind;
 use crate::wire::cri::{ProbeKind, ProbeOutcome};
 use crate::wire::decision_reasons::DecisionReason;
 
@@ -96,19 +97,19 @@ impl Explainer<'_> {
     ) -> Option<Finding> {
         let pod = id.0;
         let faults = [
-            ("hang", ProbeDiagnosis::Hangs),
-            ("not_ready", ProbeDiagnosis::ReportsUnready),
-            ("slow_app", ProbeDiagnosis::Slow),
+            (FaultKind::Hang, ProbeDiagnosis::Hangs),
+            (FaultKind::NotReady, ProbeDiagnosis::ReportsUnready),
+            (FaultKind::SlowApp, ProbeDiagnosis::Slow),
         ];
         let faults = faults
             .into_iter()
-            .filter(|(name, _)| *name != "not_ready" || field == "readinessProbe");
-        let faults = faults.filter_map(|(name, key)| {
+            .filter(|(kind, _)| *kind != FaultKind::NotReady || field == "readinessProbe");
+        let faults = faults.filter_map(|(kind, key)| {
             // Only a hang ends with its container.
-            let created = pod.metadata.creation_timestamp.filter(|_| name != "hang");
+            let created = pod.metadata.creation_timestamp.filter(|_| kind != FaultKind::Hang);
             let (pod, from) = (pod.metadata.key(), created.map_or(period.0, |created| created.0));
-            let fault = self.pod_fault(&pod, &[name], (from, period.1))?;
-            let end = self.pod_fault(&pod, &["heal"], (self.time_of(fault), failed_at));
+            let fault = self.pod_fault(&pod, &[kind], (from, period.1))?;
+            let end = self.pod_fault(&pod, &[FaultKind::Heal], (self.time_of(fault), failed_at));
             (end < Some(fault)).then_some((fault, key))
         });
         let late = probed_port(probe).and_then(|port| id.1.resolve_port(&port));

@@ -8,7 +8,7 @@ use crate::observe::{Fact, FactKind, ObjectChange, Observation};
 use crate::runner::Run;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 use crate::wire::recorded_command::CommandVerb;
-use crate::wire::{FaultEffect, Note};
+use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::subjects::Subject;
 
@@ -95,8 +95,9 @@ pub(super) fn find_cues(run: &Run) -> Vec<(SimTime, Cue)> {
 /// Whether a fact is a fault, or a command that scales a workload or removes pods.
 fn disturbs_cluster(fact: &Fact) -> bool {
     let FactKind::Noted(note) = &fact.what else { return false };
-    if let Note::Fault { name, effect, .. } = note {
-        let is_harmless = matches!(*name, "off_from_start" | "no_target" | "load_change");
+    if let Note::Fault { kind, effect, .. } = note {
+        let is_harmless =
+            matches!(kind, FaultKind::OffFromStart | FaultKind::NoTarget | FaultKind::LoadChange);
         return !is_harmless && *effect != FaultEffect::Fails;
     }
     let Note::Kubectl { command, outcome: None } = note else { return false };

@@ -205,7 +205,7 @@ mod tests {
             kind: MarkKind::Bookmark,
             alias: String::new(),
             name: name.to_owned(),
-            target_text: String::new(),
+            target: crate::wire::FaultSubject::NONE,
             note: String::new(),
         };
         let step = TimeMarker { kind: MarkKind::Step, ..mark(90, "drain") };

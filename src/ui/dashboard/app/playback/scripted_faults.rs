@@ -30,7 +30,7 @@ fn step_name(step: &PlannedStep, lang: Lang) -> String {
     if let Some(command) = action.typed_command() {
         return command.to_owned();
     }
-    let target = describe_target(&action.target_text(), lang);
+    let target = describe_target(&action.subject(), lang);
     format!("{} {target}", action_label(action.word(), lang)).trim_end().to_owned()
 }
 

@@ -8,16 +8,16 @@ use crate::observe::election_log::ElectionEventKind as Kind;
 use crate::observe::{FactId, FactKind, Observation};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::election::{ElectionStep as Step, HandoverText};
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::Election;
 
-/// Whether the fault with this name affected an etcd member at this time.
-fn has_fault_at(seen: &Observation, fault: &str, slot: Slot, at: SimTime) -> bool {
+/// Whether a fault of this kind affected an etcd member at this time.
+fn has_fault_at(seen: &Observation, fault: FaultKind, slot: Slot, at: SimTime) -> bool {
     let ids = (0..u32::try_from(seen.facts.len()).unwrap_or(u32::MAX)).rev().map(FactId);
     let facts = ids.filter_map(|id| seen.facts.get(id)).skip_while(|fact| fact.at > at);
     facts.take_while(|fact| fact.at == at).any(|fact| {
-        matches!(&fact.what, FactKind::Noted(Note::Fault { name, actors, .. }) if *name == fault && actors.contains(&slot))
+        matches!(&fact.what, FactKind::Noted(Note::Fault { kind, actors, .. }) if *kind == fault && actors.contains(&slot))
     })
 }
 
@@ -25,7 +25,7 @@ fn has_fault_at(seen: &Observation, fault: &str, slot: Slot, at: SimTime) -> boo
 pub(in crate::dashboard::views) fn has_stopped_gracefully(seen: &Observation, slot: Slot) -> bool {
     seen.facts
         .last_crash(slot)
-        .is_some_and(|(at, _)| has_fault_at(seen, "member_stopped", slot, at))
+        .is_some_and(|(at, _)| has_fault_at(seen, FaultKind::MemberStopped, slot, at))
 }
 
 /// Rewords the rows of a graceful stop, of a restore, and of a candidacy that the leader asked for.
@@ -44,11 +44,13 @@ pub(super) fn reword_rows(cx: &ViewContext<'_>, election: &Election<'_>, rows: &
     for row in rows {
         let Some(&slot) = election.slots.get(row.lane) else { continue };
         let args = [("name", cx.seen.directory.name(slot))];
-        if row.step == Step::Crashed && has_fault_at(cx.seen, "member_stopped", slot, row.at) {
+        if row.step == Step::Crashed
+            && has_fault_at(cx.seen, FaultKind::MemberStopped, slot, row.at)
+        {
             row.label = HandoverText::StoppedLabel.text(cx.lang).to_owned();
             row.sentence = HandoverText::Stopped.fill(cx.lang, &args);
         } else if row.step == Step::Crashed
-            && has_fault_at(cx.seen, "snapshot_restore", slot, row.at)
+            && has_fault_at(cx.seen, FaultKind::SnapshotRestore, slot, row.at)
         {
             row.label = HandoverText::StoppedLabel.text(cx.lang).to_owned();
             row.sentence = HandoverText::StoppedForRestore.fill(cx.lang, &args);

@@ -13,10 +13,10 @@ use crate::narration::fact_sentence::format_fact;
 use crate::observe::{Fact, FactId, FactKind, describe_fact, is_system_pod};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::DisruptionText;
-use crate::wire::Note;
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
+use crate::wire::{FaultKind, Note};
 
 use super::last_step_sentence::capitalize_sentence;
 use super::missing_pods::workloads_with_replica_counts;
@@ -160,12 +160,13 @@ pub(super) fn describe_graceful_stop(
         let (id, _) = facts_before(cx, end_of_facts(cx)).find(|(_, fact)| {
             matches!(&fact.what, FactKind::Noted(Note::Fault { actors, .. }) if actors.contains(&slot))
         })?;
-        Some((id, "member_stopped"))
+        Some((id, FaultKind::MemberStopped))
     });
-    let faults = nodes.filter_map(|node| Some((facts.fault_on(&node.name)?, "shut_down")));
-    let clause = faults.chain(members).find_map(|(id, name)| {
+    let faults = nodes.filter_map(|node| Some((facts.fault_on(&node.name)?, FaultKind::ShutDown)));
+    let clause = faults.chain(members).find_map(|(id, wanted)| {
         let fields = describe_fact(facts.get(id)?, &cx.seen.directory).into_iter().next()?;
-        (fields.field("name") == Some(name)).then(|| format_fact(&fields, cx.lang).1)
+        matches!(fields.fault, Some((kind, _)) if kind == wanted)
+            .then(|| format_fact(&fields, cx.lang).1)
     })?;
     Some(format!("{}.", capitalize_sentence(&clause, cx.lang)))
 }

@@ -15,7 +15,7 @@ use crate::kernel::{ActorState, OrderedMap, OrderedSet, SimTime, Span, StableSor
 use crate::narration::explanation::machine_fault;
 use crate::observe::{FactId, FactKind, PodStateGroup, ResponseCounts};
 use crate::scenario::plan::NodePlan;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::pod_states::{self, VersionLabels};
 
@@ -271,7 +271,10 @@ fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
     // The cluster autoscaler deprovisions a machine before its Node is deleted.
     world.runtime_of(name).is_some_and(|slot| world.has_no_machine(slot))
         || last.is_some_and(|fact| {
-            matches!(fact.what, FactKind::Noted(Note::Fault { name: "off" | "off_from_start", .. }))
+            matches!(
+                fact.what,
+                FactKind::Noted(Note::Fault { kind: FaultKind::Off | FaultKind::OffFromStart, .. })
+            )
         })
 }
 

@@ -14,12 +14,13 @@ use crate::narration::explanation::waits_before;
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
+use crate::scenario::steps::Action;
 use crate::ui_texts::dashboard::views::cluster_picture::{DisruptionText, PictureLogText};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
-use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
+use crate::wire::{FaultKind, Note};
 
 use super::disruptions::describe_disruption;
 use super::past_state::{end_of_facts, facts_before, object_at, workload_name};
@@ -295,8 +296,8 @@ pub(super) fn describe_fault(
     (id, fact): (FactId, &Fact),
     fields: &FactFields,
 ) -> String {
-    let is_long = fields.field("name") == Some("partition") && cx.lang == Lang::Tr;
-    if let Some(note) = step_note(cx, (id, fact), fields).filter(|_| is_long) {
+    let is_long = matches!(fields.fault, Some((FaultKind::Partition, _))) && cx.lang == Lang::Tr;
+    if is_long && let Some(note) = partition_note(cx, id, fact) {
         return note.to_owned();
     }
     let text = format_fact(fields, cx.lang).1;
@@ -305,22 +306,18 @@ pub(super) fn describe_fault(
         .to_owned()
 }
 
-/// Returns the note of the scenario step that injected a fault. When several faults occur at once, those
-/// injected by steps are recorded first, in step order.
-fn step_note<'s>(
-    cx: &ViewContext<'s>,
-    (id, fact): (FactId, &Fact),
-    fields: &FactFields,
-) -> Option<&'s str> {
-    let name = fields.field("name")?;
+/// Returns the note of the scenario step that began a partition. When several begin at once, those
+/// of steps are recorded first, in step order.
+fn partition_note<'s>(cx: &ViewContext<'s>, id: FactId, fact: &Fact) -> Option<&'s str> {
     let before = (0..id.0).rev().map_while(|id| cx.seen.facts.get(FactId(id)));
     let before = before.take_while(|before| before.at == fact.at);
     let is_same_fault = |before: &&Fact| match &before.what {
-        FactKind::Noted(Note::Fault { name: other, .. }) => *other == name,
+        FactKind::Noted(Note::Fault { kind, .. }) => *kind == FaultKind::Partition,
         FactKind::Noted(_) | FactKind::Changed(_) => false,
     };
     let index = before.filter(is_same_fault).count();
     let steps = cx.run.plan().steps.iter();
-    let mut steps = steps.filter(|step| step.at == fact.at && step.action.value.word() == name);
+    let mut steps = steps
+        .filter(|step| step.at == fact.at && matches!(step.action.value, Action::Partition(_)));
     steps.nth(index).map(|step| step.note.as_str()).filter(|note| !note.is_empty())
 }

@@ -48,7 +48,7 @@ impl UiState {
             };
             // If a scenario step has no note, show the object that it acts on instead.
             let detail = match mark.note.as_str() {
-                "" => describe_target(&mark.target_text, lang),
+                "" => describe_target(&mark.target, lang),
                 note => note.to_owned(),
             };
             let description = Text::state(role, mark_name(mark, lang), ascii)
