@@ -44,6 +44,8 @@ pub(super) struct ShardedJob<D> {
     pub(super) seeds: RangeInclusive<u64>,
     /// Everything else that determines the results, or that a merge needs to display them.
     pub(super) description: D,
+    /// Whether the description holds a cluster dump, so that only the owner may read the job's files.
+    pub(super) is_private: bool,
 }
 
 /// One of the equal parts of a job.

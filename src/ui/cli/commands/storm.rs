@@ -148,7 +148,13 @@ fn parse_job(
     let description =
         StormParameters { kind: kind.name.to_owned(), time_ms: time.as_millis(), bugs };
     let command = description.command_line(first, runs);
-    Ok(Some(ShardedJob { verb: VERB.name, command, seeds: first..=last, description }))
+    Ok(Some(ShardedJob {
+        verb: VERB.name,
+        command,
+        seeds: first..=last,
+        description,
+        is_private: false,
+    }))
 }
 
 /// Rejects injected bugs that would have no effect, because a passing result would be misleading.

@@ -261,7 +261,8 @@ fn build_job(
     screen: &mut CliScreen,
 ) -> Result<(ShardedJob<SweepInput>, SweepMeasureList), CliExit> {
     let (prepared, seeds, measures) = load_sweep_inputs(args, screen)?;
-    Ok((SweepInput::new(prepared, args, &measures, screen)?.into_job(seeds), measures))
+    let has_dump = !prepared.plan.cluster.dumps.is_empty();
+    Ok((SweepInput::new(prepared, args, &measures, screen)?.into_job(seeds, has_dump), measures))
 }
 
 fn run_series(

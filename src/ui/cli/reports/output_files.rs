@@ -18,9 +18,9 @@ use crate::ui_texts::sweep_plots::SweepPlotText;
 use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::junit;
 use crate::cli::reports::recording_format::{FORMAT_VERSION, RecordingHeader, RecordingWriter};
@@ -64,6 +64,8 @@ pub(crate) enum OutputDestination {
         path: PathBuf,
         buffer: File,
         format: OutputFileFormat,
+        /// Whether only the owner may read the file.
+        is_private: bool,
     },
 }
 
@@ -96,6 +98,7 @@ impl OutputDestination {
             buffer: atomic_write::create_anonymous_sibling(&path)?,
             path,
             format,
+            is_private: false,
         })
     }
 
@@ -103,13 +106,20 @@ impl OutputDestination {
     ///
     /// Errors: any I/O error, in which case the existing file is unchanged.
     pub(crate) fn commit(&mut self) -> io::Result<()> {
-        let OutputDestination::File { path, buffer, format } = self else { return self.flush() };
+        let OutputDestination::File { path, buffer, format, is_private } = self else {
+            return self.flush();
+        };
         // Check again: another file may have been saved at this path during the run.
         if !detect_content(path)?.is_replaceable_by(*format) {
             return Err(ErrorKind::AlreadyExists.into());
         }
         buffer.rewind()?;
-        atomic_write::replace_with(path, |file| io::copy(buffer, file).map(drop))
+        let fill = |file: &mut File| io::copy(buffer, file).map(drop);
+        if *is_private {
+            owner_only_file::replace_with(path, fill)
+        } else {
+            atomic_write::replace_with(path, fill)
+        }
     }
 }
 
@@ -167,7 +177,11 @@ pub(crate) fn open_recording_writers(
     }
     let mut writers = Vec::new();
     for (name, header) in checked {
-        let destination = open_destination(name, OutputFileFormat::Recording, screen)?;
+        let mut destination = open_destination(name, OutputFileFormat::Recording, screen)?;
+        // A recording holds the commands and ConfigMaps of a dump.
+        if let OutputDestination::File { is_private, .. } = &mut destination {
+            *is_private = !prepared.plan.cluster.dumps.is_empty();
+        }
         writers.push((name.clone(), RecordingWriter::new(destination, &header)));
     }
     Ok(writers)

@@ -17,8 +17,8 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::{JobShard, MAX_SHARDS, ShardedJob};
 use crate::cli::engine_fingerprint::BuildIdentity;
-use crate::cli::output::atomic_write;
 use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 use crate::cli::windows_support::display_path;
 
@@ -117,10 +117,16 @@ fn check_job_version(file: &Path, text: &str, lang: Lang) -> Result<(), String> 
     ))
 }
 
+fn replace(file: &Path, text: &str, is_private: bool) -> io::Result<()> {
+    let replace = if is_private { owner_only_file::replace } else { atomic_write::replace_file };
+    replace(file, text.as_bytes())
+}
+
 /// A job's output directory.
 pub(super) struct ShardDirectory {
     path: PathBuf,
     pub(super) identity: JobIdentity,
+    is_private: bool,
 }
 
 impl ShardDirectory {
@@ -139,7 +145,9 @@ impl ShardDirectory {
         let (schema, description) = (JOB_SCHEMA.to_owned(), &job.description);
         let content = JobFile { schema, job: identity.clone(), description };
         let text = serde_json::to_string(&content).map_err(|error| failed(error.into()))? + "\n";
-        match atomic_write::create_new_file(&file, text.as_bytes()) {
+        let create =
+            if job.is_private { owner_only_file::create } else { atomic_write::create_new_file };
+        match create(&file, text.as_bytes()) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
                 let stored = read_text_file::read(&file).map_err(failed)?;
                 if stored != text {
@@ -149,12 +157,12 @@ impl ShardDirectory {
                         return Err(other_job_message(path, &other.job, &identity, lang));
                     }
                     // The existing file is truncated or corrupt.
-                    atomic_write::replace_file(&file, text.as_bytes()).map_err(failed)?;
+                    replace(&file, &text, job.is_private).map_err(failed)?;
                 }
             }
             created => created.map_err(failed)?,
         }
-        Ok(ShardDirectory { path: path.to_owned(), identity })
+        Ok(ShardDirectory { path: path.to_owned(), identity, is_private: job.is_private })
     }
 
     /// Reads the job description from a shard output directory.
@@ -189,7 +197,7 @@ impl ShardDirectory {
         }
         let description = serde_json::from_value(description).map_err(|_| damaged())?;
         let (command, seeds) = (stored.command.clone(), stored.seeds.clone());
-        let job = ShardedJob { verb, command, seeds, description };
+        let job = ShardedJob { verb, command, seeds, description, is_private: false };
         let identity = |job: &ShardedJob<D>| match JobIdentity::new(job, stored.shards) {
             Ok(identity) => Ok(JobIdentity { build: stored.build.clone(), ..identity }),
             Err(_) => Err(damaged()),
@@ -203,7 +211,7 @@ impl ShardDirectory {
         {
             return Err(other_job_message(path, &stored, &expected, lang));
         }
-        Ok((ShardDirectory { path: path.to_owned(), identity: stored }, job))
+        Ok((ShardDirectory { path: path.to_owned(), identity: stored, is_private: false }, job))
     }
 
     /// Warns that the results come from an earlier release, whose seeds may run differently.
@@ -284,7 +292,7 @@ impl ShardDirectory {
                 shard: shard.index,
                 results: checksum(&results),
             })?;
-            atomic_write::replace_file(&file, format!("{header}\n{results}\n").as_bytes())
+            replace(&file, &format!("{header}\n{results}\n"), self.is_private)
         };
         write().map_err(|error| write_error_message(&file, &error, lang))
     }

@@ -99,7 +99,11 @@ impl SweepInput {
         varied.chain(self.vary.is_empty().then_some(None)).map(load_series).collect()
     }
 
-    pub(super) fn into_job(self, seeds: RangeInclusive<u64>) -> ShardedJob<SweepInput> {
+    pub(super) fn into_job(
+        self,
+        seeds: RangeInclusive<u64>,
+        has_dump: bool,
+    ) -> ShardedJob<SweepInput> {
         let mut options = vec![format!("--seeds {}..{}", seeds.start(), seeds.end())];
         options.extend(self.measures.iter().map(|name| format!("--measure {name}")));
         options.extend(self.vary.iter().map(|setting| format!("--vary {}", shell_quote(setting))));
@@ -107,7 +111,7 @@ impl SweepInput {
         let command =
             format_command_line(VERB.name, &self.files, &self.overrides(), &options.join(" "))
                 + &catalog_option::format_options(&self.catalog);
-        ShardedJob { verb: VERB.name, command, seeds, description: self }
+        ShardedJob { verb: VERB.name, command, seeds, description: self, is_private: has_dump }
     }
 }
 
