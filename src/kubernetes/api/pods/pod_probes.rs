@@ -148,7 +148,7 @@ pub struct Lifecycle {
     pub stop_signal: Option<Str>,
 }
 
-/// The action of a hook. Exactly one field is set.
+/// The action of a hook. Exactly one field is set, unless the action is `tcpSocket`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LifecycleHandler {
@@ -161,6 +161,16 @@ pub struct LifecycleHandler {
     /// Sleeps for a fixed time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sleep: Option<SleepAction>,
+}
+
+impl LifecycleHandler {
+    /// Whether the action is `tcpSocket`, which the API accepts but the kubelet cannot run. Validation requires one
+    /// action, and this is the only one without a field here.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/handlers.go `Run`.
+    pub fn is_tcp_socket(&self) -> bool {
+        self.exec.is_none() && self.http_get.is_none() && self.sleep.is_none()
+    }
 }
 
 impl Default for HttpGetAction {

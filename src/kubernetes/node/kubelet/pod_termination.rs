@@ -160,8 +160,8 @@ impl WorkerContext {
         stop.hook = false;
         if matches!(outcome, ProbeOutcome::Refused | ProbeOutcome::Unhealthy) {
             let event = EventDetails::warning("FailedPreStopHook", "PreStopHook failed");
-            // In release 0.3.0, a request with a `host` never failed.
-            let event = if has_pre_stop_host(worker, container) { event.added() } else { event };
+            let event =
+                if is_added_hook_failure(worker, container) { event.added() } else { event };
             self.record_event(cx, &worker.pod, event);
         }
         self.send_stop_signals(cx, worker);
@@ -206,10 +206,11 @@ impl WorkerContext {
     }
 }
 
-fn has_pre_stop_host(worker: &PodWorker, container: ContainerId) -> bool {
+/// Whether the `preStop` hook could not fail in release 0.3.0: a `tcpSocket`, or a request with a `host`.
+fn is_added_hook_failure(worker: &PodWorker, container: ContainerId) -> bool {
     let spec = worker.find_container_index(container).and_then(|index| index.of(&worker.pod.spec));
-    let request = spec.and_then(|spec| spec.pre_stop()?.http_get.as_ref());
-    request.is_some_and(|request| !request.host.is_empty())
+    let Some(hook) = spec.and_then(|spec| spec.pre_stop()) else { return false };
+    hook.is_tcp_socket() || hook.http_get.as_ref().is_some_and(|request| !request.host.is_empty())
 }
 
 /// Returns the time between the start of termination and SIGKILL. This is the deletion's grace period if one

@@ -45,6 +45,8 @@ pub(super) enum HookAction {
     HttpGet(i32),
     /// The hook sleeps for the given duration, without interacting with the container's program.
     Sleep(Span),
+    /// A `tcpSocket` action, which the kubelet refuses as an invalid handler.
+    Invalid,
 }
 
 pub(super) fn hook_action(
@@ -66,9 +68,9 @@ pub(super) fn hook_action(
         LifecycleHandler { http_get: Some(HttpGetAction { port, .. }), .. } => {
             HookAction::HttpGet(container.resolve_port(port).unwrap_or_default())
         }
-        LifecycleHandler { sleep, .. } => {
-            let seconds = sleep.as_ref().map_or(0, |sleep| sleep.seconds);
-            HookAction::Sleep(Span::secs(u64::try_from(seconds).unwrap_or(0)))
+        LifecycleHandler { sleep: Some(sleep), .. } => {
+            HookAction::Sleep(Span::secs(u64::try_from(sleep.seconds).unwrap_or(0)))
         }
+        LifecycleHandler { .. } => HookAction::Invalid,
     })
 }

@@ -101,7 +101,7 @@ pub(crate) fn clear_hook_error_after_last_exit(worker: &mut PodWorker, index: Co
 }
 
 /// The kubelet's message for a failed hook.
-/// Simplified: command output is not included.
+/// Simplified: command output and the fields of an invalid handler are not included.
 fn hook_error_message(
     pod: &Pod,
     name: &Str,
@@ -126,6 +126,7 @@ fn hook_error_message(
                 if outcome == ProbeOutcome::Refused { "connection refused" } else { "i/o timeout" };
             format!("HTTP lifecycle hook ({}) {subject} failed - error: {reason}", get.path)
         }
+        Some(hook) if hook.is_tcp_socket() => "Cannot run handler: invalid handler".to_owned(),
         Some(_) | None => String::new(),
     }
 }

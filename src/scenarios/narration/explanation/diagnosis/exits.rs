@@ -245,16 +245,19 @@ impl Explainer<'_> {
         // has no Event.
         let grace = seconds(pod.spec.termination_grace_period_seconds) + Span::secs(2);
         let is_short = exit.finished_at.0.since(exit.started_at.0) <= grace;
-        let has_hook = container.lifecycle.as_ref().is_some_and(|hooks| hooks.post_start.is_some());
         let hook = self.event(&pod.metadata, |event| {
             event.reason == "FailedPostStartHook"
                 && (is_short || event.last_timestamp >= Some(exit.started_at))
         });
-        if has_hook && hook.is_some() {
-            return Some(
-                self.problem(ContainerDiagnosis::PostStartFailed, args)
-                    .field("lifecycle.postStart"),
-            );
+        if let Some(handler) = container.post_start()
+            && hook.is_some()
+        {
+            let text = if handler.is_tcp_socket() {
+                ContainerDiagnosis::PostStartIsTcp
+            } else {
+                ContainerDiagnosis::PostStartFailed
+            };
+            return Some(self.problem(text, args).field("lifecycle.postStart"));
         }
         self.event(&pod.metadata, |event| {
             event.reason == "Killing" && event.last_timestamp >= Some(exit.started_at)
