@@ -157,6 +157,10 @@ fn unknown_name_is_inconclusive() {
         never(that: event(reason: "NodeNotSchedulable")) => passed
         never(that: event(reason: "NodeAllocatableEnforced")) => unknown-reason
         count(of: event(reason: "LeaderElection"), at_least: 1) => unknown-reason
+        count(of: event(reason: "LeaderElection"), exactly: 0, from: "2s") => unknown-reason
+        count(of: event(reason: "LeaderElection"), exactly: 0, from: "10s") => passed
+        count(of: event(reason: "LeaderElection"), at_least: 1, from: "10s") => failed
+        never(that: event(reason: "LeaderElection"), from: "10s") => passed
         eventually(that: event(reason: "Evicted")) => failed
         never(that: event(reason: "BackOff", about: "deployment/shop")) => unknown-reason pod/shop-*
         never(that: event(reason: "BackOff", about: "pod/shop-*")) => passed

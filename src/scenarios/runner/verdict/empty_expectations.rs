@@ -5,7 +5,7 @@
 //! create the object. A missing sample, a match from before the window, an impossible value, a malformed subject
 //! and an Event that is never written make even a failed expectation inconclusive, so that the user does not look
 //! for the fault in the manifests. The same holds for `LeaderElection` and `NodeAllocatableEnforced` if the run has
-//! none, because a real cluster also writes them when it starts.
+//! none, because a real cluster also writes them when it starts. A window that opens later is free of its elections.
 //!
 //! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new variant
 //! does not compile until a check is added for it.
@@ -119,13 +119,14 @@ fn check_awaited_events(
     expectation: &Expectation,
     history: &ObjectHistory<'_>,
 ) -> Option<Untested> {
+    let from = SimTime::ZERO + expectation.begins().0;
     if let Expectation::Count(spec) = expectation {
         let Events::Event(filter) = &spec.of;
-        return check_reason(filter, history);
+        return check_reason(filter, from, history);
     }
     leaves_of(expectation).into_iter().find_map(|leaf| {
         let (Predicate::Event(filter), true) = leaf else { return None };
-        check_reason(filter, history)
+        check_reason(filter, from, history)
     })
 }
 

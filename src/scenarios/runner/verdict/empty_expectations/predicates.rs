@@ -6,7 +6,7 @@
 
 use serde_json::Value;
 
-use crate::api::{Kind, Node, Resource as _};
+use crate::api::{Kind, Lease, Node, Resource as _};
 use crate::cluster::Configs;
 use crate::cluster_spec::{build_cluster_spec, service_key};
 use crate::kernel::{OrderedSet, SimTime};
@@ -20,6 +20,7 @@ use crate::scenario::expect::predicate::{
     Audited, FieldPredicate, FileContentPredicate, HasCondition, PodsPredicate, Predicate,
 };
 use crate::scenario::expect::subject::Subject;
+use crate::scenario::plan::APPLY_AT;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -73,11 +74,16 @@ pub(super) fn suggests_typo(name: &str, found: &Untested) -> bool {
 }
 
 /// Reports an Event reason that did not occur in the run, if the simulator never emits it or omits it during
-/// cluster startup.
-pub(super) fn check_reason(filter: &EventFilter, history: &ObjectHistory<'_>) -> Option<Untested> {
+/// cluster startup. `from` is the start of the expectation's window.
+pub(super) fn check_reason(
+    filter: &EventFilter,
+    from: SimTime,
+    history: &ObjectHistory<'_>,
+) -> Option<Untested> {
     let Spanned { value: reason, span } = filter.reason.as_ref()?;
     let mut written = history.observation.metrics.events.keys().map(|reason| reason.as_str());
-    let is_startup = known_names::STARTUP_EVENT_REASONS.contains(&reason.as_str());
+    let is_startup = known_names::STARTUP_EVENT_REASONS.contains(&reason.as_str())
+        && !(reason == "LeaderElection" && has_started_before(from, history));
     if is_startup && !written.any(|other| other == reason.as_str()) {
         return Some(messages::STARTUP_EVENT.with(&[("name", reason)]).at(*span));
     }
@@ -91,7 +97,21 @@ pub(super) fn check_reason(filter: &EventFilter, history: &ObjectHistory<'_>) ->
     Some(found.suggest(suggestion).at(*span))
 }
 
+/// Whether the cluster's start, with the first election of each leader, was over at `from`.
+fn has_started_before(from: SimTime, history: &ObjectHistory<'_>) -> bool {
+    let leases = history.observation.model.of::<Lease>().filter(|lease| {
+        lease.metadata.namespace == "kube-system"
+            && ["kube-controller-manager", "kube-scheduler"].contains(&lease.metadata.name.as_str())
+    });
+    let mut elections = leases.filter_map(|lease| lease.spec.acquire_time);
+    from >= APPLY_AT && elections.all(|at| at.0 < from)
+}
+
 impl PredicateInputs<'_> {
+    fn window_start(&self) -> SimTime {
+        if let Period::Throughout(start, _) = self.period { start } else { SimTime::ZERO }
+    }
+
     pub(super) fn check(&self) -> Option<Untested> {
         self.findings().next()
     }
@@ -140,10 +160,12 @@ impl PredicateInputs<'_> {
                 self.check_object(&spec.of, Need::Content).or_else(|| self.check_file(spec))
             }
             (Predicate::Tainted(spec), false) => self.check_taint(&spec.key),
-            (Predicate::Event(filter), false) => check_reason(filter, self.history)
-                .or_else(|| self.check_pod_event(filter))
-                .or_else(|| self.check_event_subject(filter))
-                .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name)),
+            (Predicate::Event(filter), false) => {
+                check_reason(filter, self.window_start(), self.history)
+                    .or_else(|| self.check_pod_event(filter))
+                    .or_else(|| self.check_event_subject(filter))
+                    .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name))
+            }
             (Predicate::Audited(spec), false) => self.check_audit_filter(spec),
             (Predicate::Answer(spec), false) => self.check_command(&spec.to),
             // These predicates can have this value only if their object existed, so there is nothing to
