@@ -61,7 +61,7 @@ fn dump_of(objects: &[String]) -> String {
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let mut timeline = Timeline::new(Arc::new(plan), RunOptions::default()).expect("a cluster");
     timeline.seek(SimTime::from_secs(60));
-    let command = "get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,netpol,sa -A -o yaml";
+    let command = "get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,ing,netpol,sa -A -o yaml";
     let words: Vec<String> = command.split(' ').map(str::to_owned).collect();
     let mut kubectl = KubectlSession::new(&words).expect(command);
     assert!(matches!(kubectl.poll(&mut timeline), KubectlProgress::Exited(0)));
@@ -192,6 +192,24 @@ fn assert_table(name: &str) {
     });
     let mismatches: Vec<String> = mismatches.into_iter().flatten().collect();
     assert!(!rows.is_empty() && mismatches.is_empty(), "{name}:\n{}", mismatches.join("\n\n\n"));
+}
+
+#[test]
+fn only_its_own_checks_decide_an_exercise() {
+    let templates = read_table("objects.templates");
+    let hook = manifest("hook | pod=serviceAccountName: a", &templates);
+    let account =
+        |name| format!("apiVersion: v1\nkind: ServiceAccount\nmetadata: {{name: {name}}}\n");
+    let text = format!("{}{}---\n{hook}", account("lost"), account("a"));
+    let sources = InMemorySources::new().with("a.yaml", text);
+    let plan = load(&["a.yaml"], &Overrides::default(), &sources).value.expect("a plan");
+    let reasons = |plan| {
+        let report =
+            Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan").finish();
+        report.verdict.reasons.iter().map(|reason| label(&reason.cause)).collect::<Vec<_>>()
+    };
+    assert_eq!(reasons(plan.clone()), ["missing-separator", "hook-blocked"]);
+    assert_eq!(reasons(plan.with_expectations([])), [""; 0]);
 }
 
 #[test]

@@ -313,6 +313,10 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
             let names = list_objects(objects.iter().map(|(kind, key)| (*kind, key)), lang);
             DumpAssumption::NoFieldIsRemoved.fill(lang, &[("names", names)])
         }
+        Assumption::HookInputsExist(objects) => {
+            let names = list_objects(objects.iter().map(|(kind, key)| (*kind, key)), lang);
+            DumpAssumption::HookInputsExist.fill(lang, &[("names", names)])
+        }
         Assumption::ServicesAreCalled(keys) => {
             let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);
             VerdictStatusText::CallsAssumed.fill(lang, &[("names", names)])

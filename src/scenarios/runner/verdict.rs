@@ -7,6 +7,7 @@
 
 mod assumptions;
 mod blocked_deletions;
+mod blocked_hooks;
 mod caller_addresses;
 mod changed_policies;
 mod check;
@@ -22,6 +23,7 @@ pub(crate) mod empty_expectations;
 mod eviction_loops;
 pub(crate) mod expectation_subject;
 mod expectations;
+mod exposed_jobs;
 mod failing_clients;
 mod ignored_causes;
 mod ignored_ingresses;
@@ -30,6 +32,7 @@ mod lost_data;
 mod lost_references;
 mod lost_services;
 mod lost_sources;
+mod missing_separators;
 mod omitted_kinds;
 mod omitted_references;
 mod open_questions;

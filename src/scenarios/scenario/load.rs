@@ -3,6 +3,7 @@
 
 mod apply_entries;
 mod common_mistake_hints;
+mod early_hooks;
 mod follow_on_errors;
 mod fragments;
 mod from_dump;
@@ -24,9 +25,9 @@ use crate::dump::{ClusterDump, ManifestValues};
 use crate::expect::Expectation;
 use crate::format_version::NewerFormatVersion;
 use crate::images::Catalog;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::manifest::Manifest;
-use crate::plan::Plan;
+use crate::plan::{EarlyHook, Plan};
 use crate::schema::{LANGUAGE_VERSION, Scenario, Step};
 use crate::simulation_texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 use crate::source::{FileId, ReadError, SourceFiles, SourceLocation, Sources, Span};
@@ -191,6 +192,8 @@ struct ScenarioLoader<'s> {
     node_port_range: Option<String>,
     /// The setting `namespace`, if it is given.
     namespace: Option<String>,
+    missing_separators: OrderedSet<(String, usize)>,
+    early_hooks: Vec<EarlyHook>,
 }
 
 impl<'s> ScenarioLoader<'s> {
@@ -209,6 +212,8 @@ impl<'s> ScenarioLoader<'s> {
             cached_texts: OrderedMap::new(),
             node_port_range: None,
             namespace: None,
+            missing_separators: OrderedSet::new(),
+            early_hooks: Vec::new(),
         }
     }
 

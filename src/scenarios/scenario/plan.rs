@@ -10,14 +10,14 @@ use std::sync::Arc;
 use prova_apimachinery::schema::Schema;
 
 use crate::api::resource_claims::DriverDevices;
-use crate::api::{CustomKind, Kind, Object, ObjectMeta, Service, Taint};
+use crate::api::{CustomKind, Kind, Object, ObjectKey, ObjectMeta, Service, Taint};
 use crate::caveats::{Caveat, CaveatKind};
 use crate::check::{machine_names, scale_up_node_names, split_namespace_and_name};
 use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, KubernetesVersion, NodeSpec};
 use crate::dump::ClusterDump;
 use crate::expect::Expectation;
 use crate::hosts::ManualDeployment;
-use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan, StableSort as _};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span as TimeSpan, StableSort as _};
 use crate::manifest::{CustomKinds, Manifest, find_apply_start_indexes};
 use crate::schema::{
     Addon, Autoscale, Bookmark, Cluster, Image, Link, ManifestSource, RuntimeName, Scenario,
@@ -61,6 +61,10 @@ pub struct Plan {
     pub expects_health: bool,
     /// Unsimulated behavior that could change the verdict.
     pub caveats: Vec<Caveat>,
+    /// The file and line of each missing `---` that has lost an object.
+    pub missing_separators: OrderedSet<(String, usize)>,
+    /// The Helm hooks that need objects which Helm creates after them.
+    pub early_hooks: Vec<EarlyHook>,
     /// The clients that call Services.
     pub traffic: Vec<Traffic>,
     /// The steps, sorted by time and then by source order. Each repetition of a request is a step of its own.
@@ -73,6 +77,17 @@ pub struct Plan {
     pub kubeconfig: Option<String>,
     /// The time at which a saved session continues, if that is not its end.
     pub clock: Option<SimTime>,
+}
+
+/// A `pre-install` Job or pod that cannot start without objects which Helm creates only after it has completed.
+#[derive(Clone, Debug)]
+pub struct EarlyHook {
+    /// The Job or pod.
+    pub hook: (Kind, ObjectKey),
+    /// The objects that do not exist when the hook runs.
+    pub missing: Vec<(Kind, ObjectKey)>,
+    /// The objects that are assumed to exist already, because the cluster dump omits their kind.
+    pub assumed: Vec<(Kind, ObjectKey)>,
 }
 
 /// The cluster's machines and configuration.
@@ -305,6 +320,8 @@ impl Plan {
             manual_deployment,
             expects_health: false,
             caveats: Vec::new(),
+            missing_separators: OrderedSet::new(),
+            early_hooks: Vec::new(),
             objects: objects.into_iter().flatten().collect(),
             apply_starts,
             traffic: scenario.traffic,
@@ -321,7 +338,8 @@ impl Plan {
         self.clock.map_or(self.until, |clock| clock.min(self.until))
     }
 
-    /// Replaces the plan's explicit or implicit expectations.
+    /// Replaces the plan's explicit or implicit expectations. Only these then decide the run, as an exercise's checks
+    /// decide its mark.
     #[doc(hidden)]
     #[must_use]
     pub fn with_expectations(
@@ -330,6 +348,8 @@ impl Plan {
     ) -> Plan {
         self.expect = expectations.into_iter().map(Spanned::bare).collect();
         self.expects_health = false;
+        self.missing_separators.clear();
+        self.early_hooks.clear();
         self.caveats.retain(Caveat::applies_to_scenarios);
         self
     }

@@ -55,6 +55,34 @@ fn only_hooks_that_an_installation_skips_are_left_out() {
 }
 
 #[test]
+fn hook_may_need_an_object_from_a_file_that_helm_did_not_render() {
+    let test = "charts-hook-inputs";
+    let secret = "{apiVersion: v1, kind: Secret, metadata: {name: db}}";
+    let hook = failing_hook("pre-install")
+        .replace("['false']", "['true'], envFrom: [{secretRef: {name: db}}]");
+    let rendered = |object: &str| format!("# Source: shop/templates/a.yaml\n{object}");
+    dir_with_file(test, "b.yaml", secret);
+    assert_run(test, &[&rendered(&hook)], "b.yaml a.yaml", (0, ""));
+    assert_run(test, &[&hook], "b.yaml a.yaml", (7, "P0228"));
+    dir_with_file(test, "b.yaml", &rendered(secret));
+    assert_run(test, &[&rendered(&hook)], "b.yaml a.yaml", (7, "P0228"));
+}
+
+#[test]
+fn object_that_is_lost_to_a_missing_separator_makes_the_run_inconclusive() {
+    let test = "charts-separator";
+    let map = |name: &str| format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: {name}}}\n");
+    assert_run(test, &[&map("a"), &map("b")], "a.yaml", (0, ""));
+    assert_run(test, &[&(map("a") + "kind: ConfigMap")], "a.yaml", (0, "P0107"));
+    let merged = map("a") + &map("b");
+    assert_run(test, &[&merged], "a.yaml", (7, "a.yaml:5: two objects"));
+    let scenario =
+        r#"(title: "a", apply: ["a.yaml"], expect: [settles(that: exists("configmap/b"))])"#;
+    dir_with_file(test, "a.ron", scenario);
+    assert_run(test, &[&merged], "a.ron", (7, "a.yaml:5: two objects"));
+}
+
+#[test]
 fn custom_kind_is_refused_unless_its_definition_is_assumed() {
     let (test, route) =
         ("charts-definitions", custom("example.com", "Route", "resources: [a], template: b"));

@@ -69,13 +69,13 @@ fn only_a_drained_node_goes_down_without_losing_requests() {
 }
 
 #[test]
-fn pre_install_hook_that_needs_an_ordinary_object_gets_a_warning() {
+fn pre_install_hook_that_needs_an_ordinary_object_is_inconclusive() {
     let mut hook = job("true", json!({}));
     hook["metadata"]["annotations"] = json!({"helm.sh/hook": "pre-upgrade, pre-install"});
     hook["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
         json!([{"configMapRef": {"name": "a"}}]);
     let mut objects = [object("v1", "ConfigMap", json!({})), hook];
-    assert_run("reported-hook", &objects, "", PASSED, "the hook has completed: ConfigMap a");
+    assert_run("reported-hook", &objects, "", 7, "the hook has completed: ConfigMap a");
     objects[0]["metadata"]["annotations"] = json!({"helm.sh/hook": "pre-install"});
     let output = assert_run("reported-hook", &objects, "", PASSED, "");
     assert!(!output.contains("P0228"), "{output}");

@@ -45,10 +45,10 @@ codes! {
         "this `pre-install` hook uses objects that Helm creates only after the hook has completed: {names}";
         help: "bu nesneleri de daha küçük bir `helm.sh/hook-weight` ile `pre-install` kancası yapın",
               "make them `pre-install` hooks too, with a lower `helm.sh/hook-weight`";
-        page: "Prova bütün nesneleri birlikte uygular; bu yüzden koşu geçebilir. `helm install` ise önce kancanın \
-               bitmesini bekler, kanca da gerek duyduğu nesneler olmadan başlayamaz.",
-              "Prova applies all objects together, so the run may pass. `helm install` first waits for the hook, \
-               which cannot start without the objects that it needs.";
+        page: "`helm install` önce kancanın bitmesini bekler; kanca ise gerek duyduğu nesneler olmadan başlayamaz. \
+               Prova bütün nesneleri birlikte uygular; bu yüzden böyle bir koşunun sonucunu belirsiz sayar.",
+              "`helm install` first waits for the hook, which cannot start without the objects that it needs. \
+               Prova applies all objects together, so it counts such a run as inconclusive.";
     }
     APPLIED_AS_WRITTEN = "P0229" {
         "senaryo, üretilmiş bir ad kullanıyor ({name}); Helm kancaları ve `generateName` yazıldığı gibi uygulanıyor",

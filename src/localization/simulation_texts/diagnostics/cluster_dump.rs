@@ -117,6 +117,10 @@ crate::texts! {
     /// What a verdict assumes because a dump does not show it.
     #[non_exhaustive]
     pub enum DumpAssumption {
+        HookInputsExist {
+            tr: "Bir `pre-install` kancasının, Helm onları oluşturmadan önce gerek duyduğu şu nesnelerin türleri dökümde yok; kümenizde zaten bulundukları varsayıldı: {names}",
+            en: "The dump omits the kinds of these objects, which a `pre-install` hook needs before Helm creates them, so they are assumed to exist already: {names}",
+        },
         PoliciesBlockNoCall {
             tr: "Şu ağ politikalarının, dökümde görünmeyen hiçbir çağrıyı engellemediği varsayıldı: {names}",
             en: "These NetworkPolicies are assumed to block no call that the dump does not show: {names}",

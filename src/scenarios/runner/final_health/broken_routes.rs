@@ -37,19 +37,20 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
 
 /// The Services to which the Ingresses and HTTPRoutes lead.
 pub fn route_backends(model: &CommittedState) -> Vec<ObjectKey> {
-    let mut services = Vec::new();
-    for route in model.all(Kind::Ingress).chain(model.all(HTTP_ROUTE)) {
-        let Object::Stored(stored) = route else { continue };
-        if route.kind() == Kind::Ingress {
-            let rules = IngressRules::of(stored);
-            let backends = rules.iter().flat_map(IngressRules::backends);
-            services.extend(backends.map(|backend| backend.service.clone()));
-        } else if let Some(rules) = RouteRules::of(stored) {
-            let backends = rules.rules.iter().flat_map(HttpRouteRule::leads_to);
-            services.extend(backends.map(|backend| backend.service(&route.meta().namespace)));
-        }
+    model.all(Kind::Ingress).chain(model.all(HTTP_ROUTE)).flat_map(backends_of).collect()
+}
+
+/// The Services to which an Ingress or an HTTPRoute leads.
+pub(crate) fn backends_of(route: &Object) -> Vec<ObjectKey> {
+    let Object::Stored(stored) = route else { return Vec::new() };
+    if route.kind() == Kind::Ingress {
+        let rules = IngressRules::of(stored);
+        let backends = rules.iter().flat_map(IngressRules::backends);
+        return backends.map(|backend| backend.service.clone()).collect();
     }
-    services
+    let Some(rules) = RouteRules::of(stored) else { return Vec::new() };
+    let backends = rules.rules.iter().flat_map(HttpRouteRule::leads_to);
+    backends.map(|backend| backend.service(&route.meta().namespace)).collect()
 }
 
 /// Returns a function that tells whether an ingress controller of the cluster serves an Ingress. It returns

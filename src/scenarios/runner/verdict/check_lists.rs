@@ -3,11 +3,11 @@
 
 use super::combine::Stage;
 use super::{
-    assumptions, blocked_deletions, caller_addresses, changed_policies, claim_data,
-    counterfactuals, drains, dump_changes, eviction_loops, expectations, failing_clients,
-    ignored_ingresses, lost_data, lost_references, lost_services, omitted_kinds,
-    omitted_references, open_questions, program_findings, relevant_caveats, run_conditions,
-    uncalled_webhooks, unhealthy_objects, unsimulated_ingresses,
+    assumptions, blocked_deletions, blocked_hooks, caller_addresses, changed_policies, claim_data,
+    counterfactuals, drains, dump_changes, eviction_loops, expectations, exposed_jobs,
+    failing_clients, ignored_ingresses, lost_data, lost_references, lost_services,
+    missing_separators, omitted_kinds, omitted_references, open_questions, program_findings,
+    relevant_caveats, run_conditions, uncalled_webhooks, unhealthy_objects, unsimulated_ingresses,
 };
 
 /// The checks of a scenario with expectations, which decide its verdict.
@@ -36,7 +36,11 @@ pub(super) const SCENARIO_CHECKS: &[Stage] = &[
     ]),
     Stage::UnlessFailed(&[dump_changes::CHECK]),
     Stage::IfPassed(&[lost_services::SCENARIO_CHECK, changed_policies::SCENARIO_CHECK]),
-    Stage::UnlessFailed(&[claim_data::SCENARIO_CHECK]),
+    Stage::UnlessFailed(&[
+        claim_data::SCENARIO_CHECK,
+        missing_separators::CHECK,
+        blocked_hooks::CHECK,
+    ]),
 ];
 
 /// The checks of plain manifests, and of a scenario without expectations. Every command must succeed, and every
@@ -81,5 +85,10 @@ pub(super) const MANIFEST_CHECKS: &[Stage] = &[
     ]),
     Stage::UnlessFailed(&[dump_changes::CHECK]),
     Stage::IfPassed(&[lost_services::MANIFEST_CHECK, changed_policies::MANIFEST_CHECK]),
-    Stage::UnlessFailed(&[claim_data::MANIFEST_CHECK]),
+    Stage::UnlessFailed(&[
+        claim_data::MANIFEST_CHECK,
+        exposed_jobs::CHECK,
+        missing_separators::CHECK,
+        blocked_hooks::CHECK,
+    ]),
 ];

@@ -198,7 +198,7 @@ pub fn collect_config_refs(spec: &PodSpec, namespace: &Str, required: &mut Refer
 }
 
 /// Collects referenced ServiceAccounts, claims, RuntimeClasses and PriorityClasses.
-fn collect_other_refs(spec: &PodSpec, namespace: &Str, required: &mut ReferencedKeys) {
+pub(crate) fn collect_other_refs(spec: &PodSpec, namespace: &Str, required: &mut ReferencedKeys) {
     let claims = spec.volumes.iter().filter_map(|volume| volume.persistent_volume_claim.as_ref());
     let claims = claims.map(|source| (Kind::PersistentVolumeClaim, &source.claim_name));
     let account = (Kind::ServiceAccount, &spec.service_account_name);

@@ -171,7 +171,7 @@ impl<'k> Redactor<'k> {
         let (file, mut diagnostics) = (SourceFile::new("", text), Diagnostics::new());
         let part = (FileId::default(), file.whole());
         let mut documents = yaml::parse_yaml_documents(&file, part, &mut diagnostics);
-        let [YamlDocument { root }] = documents.as_mut_slice() else { return None };
+        let [YamlDocument { root, .. }] = documents.as_mut_slice() else { return None };
         // Redaction writes the annotation back as a quoted string. In a block scalar, the quotes become part of the
         // value, so the JSON has to be unquoted first.
         if let Some(quoted) = root.text().filter(|inner| inner.starts_with('{')) {

@@ -120,6 +120,12 @@ impl ScenarioLoader<'_> {
             &mut self.diagnostics,
         );
         self.mark_omitted_values(&mut manifest, is_exported);
+        if let Some(file) = self.files.get(id) {
+            for span in &manifest.missing_separators {
+                let line = file.position(span.start).line;
+                self.missing_separators.insert((file.name.clone(), line));
+            }
+        }
         manifest
     }
 
@@ -159,6 +165,8 @@ impl ScenarioLoader<'_> {
     /// Adds the catalog and the dump's state and caveats to the plan.
     pub(super) fn finish_plan(&mut self, mut plan: Plan, catalog: crate::images::Catalog) -> Plan {
         plan.cluster.catalog = catalog;
+        plan.missing_separators = std::mem::take(&mut self.missing_separators);
+        plan.early_hooks = std::mem::take(&mut self.early_hooks);
         plan.remove_ignored_expectations();
         if let Some((dump, names)) = self.dump.take() {
             plan.cluster.start_from_dump(&dump, names);

@@ -4,20 +4,20 @@
 use serde_json::{Value, json};
 
 use super::{Overrides, ScenarioLoader, looks_like_scenario};
-use crate::api::{Kind, Object, Pod};
+use crate::api::{Kind, Object};
 use crate::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::diagnostic::Diagnostic;
 use crate::dump::format_name_list;
 use crate::generated_names::{ADAPT_CHARTS, find_generated_names};
 use crate::images::reference::public_pull_error;
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::manifest::{Manifest, ManifestObject};
 use crate::schema::{Cluster, Scenario};
 use crate::settings;
 use crate::simulation_texts::diagnostics::charts;
+use crate::steps::Action;
 
-const HOOK_ANNOTATION: &str = "helm.sh/hook";
-const HOOK_WEIGHT_ANNOTATION: &str = "helm.sh/hook-weight";
+pub(super) const HOOK_ANNOTATION: &str = "helm.sh/hook";
 /// The Helm hooks that run neither on install nor on upgrade. `test-failure` is from Helm 2.
 ///
 /// Source: helm/helm:pkg/releaseutil/manifest_sorter.go `events`.
@@ -64,7 +64,19 @@ impl ScenarioLoader<'_> {
             }
             self.generate_names(&mut all);
         }
-        self.report_early_hooks(first);
+        self.report_early_hooks(first, &[]);
+        let mut earlier: Vec<&Manifest> = first.iter().collect();
+        let steps = scenario.iter().flat_map(|scenario| scenario.steps.iter().enumerate());
+        let mut steps: Vec<_> =
+            steps.filter(|(_, step)| matches!(step.action.value, Action::Apply(_))).collect();
+        steps.stable_sort_by_key(|(_, step)| step.at.value.0);
+        for (index, _) in steps {
+            let Some(manifests) = later.get(&index) else { continue };
+            if is_planned(index) {
+                self.report_early_hooks(manifests, &earlier);
+            }
+            earlier.extend(manifests);
+        }
         self.add_missing_namespaces(first, later, overrides);
         if is_enabled("assume-crds", cluster, overrides) && !self.diagnostics.has_errors() {
             self.install_definitions_first(first, later);
@@ -130,41 +142,6 @@ impl ScenarioLoader<'_> {
         self.has_adapted_charts = true;
         for manifest in manifests {
             manifest.objects.retain(|item| !is_other_hook(item));
-        }
-    }
-
-    /// Warns about a `pre-install` hook whose pod refers to an ordinary object of the chart, or to a hook of a
-    /// higher weight. Helm creates such objects only after the hook has completed.
-    ///
-    /// Simplified: hooks of the same weight are taken to be created in an order that works.
-    /// Source: helm/helm-www:content/en/docs/topics/charts_hooks.md, helm/helm:pkg/action/hooks.go `execHook`.
-    fn report_early_hooks(&mut self, manifests: &[Manifest]) {
-        let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
-        let is_early = |object: &Object| {
-            let events = object.meta().annotations.get(HOOK_ANNOTATION);
-            events
-                .is_some_and(|events| events.split(',').any(|event| event.trim() == "pre-install"))
-        };
-        let weight = |object: &Object| {
-            let text = object.meta().annotations.get(HOOK_WEIGHT_ANNOTATION);
-            text.and_then(|text| text.parse::<i64>().ok()).unwrap_or(0)
-        };
-        for hook in items().filter(|item| is_early(&item.object)) {
-            let Some(spec) = hook.object.pod_spec() else { continue };
-            let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
-            let later = items().map(|item| &item.object).filter(|object| {
-                let meta = object.meta();
-                (!is_early(object) || weight(object) > weight(&hook.object))
-                    && meta.namespace == hook.object.meta().namespace
-                    && pod.uses(object.kind(), &meta.name)
-            });
-            let names: Vec<String> = later
-                .map(|object| format!("{} {}", object.kind().name(), object.meta().name))
-                .collect();
-            if !names.is_empty() {
-                let warning = Diagnostic::warning(&charts::HOOK_RUNS_FIRST, hook.place);
-                self.diagnostics.push(warning.arg("names", format_name_list(&names)));
-            }
         }
     }
 

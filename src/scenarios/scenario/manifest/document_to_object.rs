@@ -21,6 +21,8 @@ pub struct Manifest {
     pub objects: Vec<ManifestObject>,
     /// The start of the file, if it contains only comments.
     pub(crate) empty_at: Option<SourceLocation>,
+    /// Where a missing `---` has lost an object.
+    pub(crate) missing_separators: Vec<Span>,
     /// The index of the command-line argument that provided this manifest. A directory counts as one
     /// argument.
     pub(crate) argument: usize,
@@ -85,6 +87,7 @@ pub(super) fn parse(
     let mut ignored = json_to_api_types::IgnoredFields::default();
     let mut any = false;
     for document in documents {
+        manifest.missing_separators.extend(document.missing_separator);
         if document.root.value != Value::Null {
             any = true;
             let mut reader = DocumentReader {

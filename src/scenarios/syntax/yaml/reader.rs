@@ -27,6 +27,8 @@ use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
 pub struct YamlDocument {
     /// The root node. Empty documents have none.
     pub root: SyntaxNode,
+    /// Where a missing `---` merged two objects into `root`, so that one of them is lost.
+    pub missing_separator: Option<Span>,
 }
 
 /// Parses every document in a span of `file` and appends the problems to `diagnostics`.
@@ -395,10 +397,14 @@ impl<'t> TreeBuilder<'t> {
         let Some(frame) = self.stack.pop() else { return Ok(()) };
         let flow = span.end > span.start;
         let end = if flow { span.end } else { frame.end };
+        let mut missing_separator = None;
         let value = match frame.collection {
             PartialCollection::Seq(items) => Value::Seq(items),
             PartialCollection::Map { mut entries, keys, .. } => {
                 if !keys.is_empty() && keys.len() < entries.len() {
+                    if self.stack.is_empty() && !flow {
+                        missing_separator = super::missing_separator::find_with_loss(&entries);
+                    }
                     // For duplicate keys, the last one wins.
                     entries.retain(|entry| keys.get(&entry.key) == Some(&entry.key_span));
                 }
@@ -415,6 +421,11 @@ impl<'t> TreeBuilder<'t> {
         }
         self.register_anchor(frame.anchor, &node)?;
         self.attach_value(node);
+        if missing_separator.is_some()
+            && let Some(document) = self.documents.last_mut()
+        {
+            document.missing_separator = missing_separator;
+        }
         Ok(())
     }
 }

@@ -17,7 +17,7 @@ impl TreeBuilder<'_> {
         let is_top_level = self.stack.len() == 1;
         let Some(frame) = self.stack.last_mut() else {
             self.finished = true;
-            self.documents.push(YamlDocument { root: node });
+            self.documents.push(YamlDocument { root: node, missing_separator: None });
             return;
         };
         frame.end = frame.end.max(node.span.end);

@@ -157,6 +157,34 @@ fn second_kind_is_one_warning_at_the_start_of_its_object() {
 }
 
 #[test]
+fn document_has_a_missing_separator_only_if_an_object_is_lost() {
+    let object = |kind: &str, metadata: &str| format!("kind: {kind}\nmetadata: {{{metadata}}}\n");
+    let first = object("A", "name: a");
+    let list = "kind: List\nitems: []\n";
+    for (text, is_lost) in [
+        (format!("{first}{}", object("B", "name: a")), true),
+        (format!("{first}{}", object("A", "name: b")), true),
+        (format!("{first}{}", object("A", "name: a, namespace: n")), true),
+        (format!("{first}{first}{}", object("B", "name: a")), true),
+        (object("A", "generateName: a").repeat(2), true),
+        (format!("{list}{first}"), true),
+        (list.repeat(2), true),
+        (first.repeat(2), false),
+        (format!("{first}kind: A\n"), false),
+        (format!("kind: B\n{first}"), false),
+        (format!("{first}metadata: {{name: b}}\n"), false),
+        (format!("{first}---\n{}", object("B", "name: b")), false),
+        ("{kind: A, metadata: {name: a}, kind: B, metadata: {name: b}}".to_owned(), false),
+    ] {
+        let file = SourceFile::new("a.yaml", text.as_str());
+        let documents =
+            parse_yaml_documents(&file, (FileId::default(), file.whole()), &mut Diagnostics::new());
+        let has_loss = documents.iter().any(|document| document.missing_separator.is_some());
+        assert_eq!(has_loss, is_lost, "{text}");
+    }
+}
+
+#[test]
 fn missing_separator_replaces_only_the_errors_of_the_object_before_it() {
     let (_, output, _) = parse("kind: A\na:\n-\tb\nkind: B\nc:\n-\td\n");
     let errors: Vec<&str> = output.lines().filter(|line| line.starts_with("error[")).collect();
