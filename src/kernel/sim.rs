@@ -24,6 +24,12 @@ pub trait World: Clone {
     /// Delivers `event` to its recipient.
     fn deliver(&mut self, cx: &mut Cx<'_, Self::Msg, Self::Note>, event: Event<Self::Msg>);
 
+    /// Whether a message is delivered even if its recipient is paused or down, because a service that does not
+    /// fail with that actor shares its address.
+    fn is_always_delivered(_msg: &Self::Msg) -> bool {
+        false
+    }
+
     /// Starts an actor, at boot or after a crash.
     fn start(&mut self, cx: &mut Cx<'_, Self::Msg, Self::Note>, slot: Slot, start: StartReason);
 
@@ -340,13 +346,16 @@ impl<W: World> Sim<W> {
     fn deliver(&mut self, event: Event<W::Msg>, observer: &mut impl Observer<W>) {
         let to = event.to;
         let status = self.core.status_mut(to.slot);
-        if status.state == ActorState::Paused && status.incarnation == to.life {
+        let is_current = status.incarnation == to.life;
+        let state = status.state;
+        let alive =
+            state == ActorState::Running && is_current || W::is_always_delivered(&event.msg);
+        if !alive && state == ActorState::Paused && is_current {
             let id = event.id;
             self.core.held.entry(to.slot).or_default().push(event);
             self.core.emit_kernel_note(id, KernelNote::Held { event: id, to: to.slot });
             return;
         }
-        let alive = status.state == ActorState::Running && status.incarnation == to.life;
         self.core.delivered += 1;
         self.update_digest(&event, alive);
         observer.before(&event);

@@ -25,7 +25,7 @@ use crate::common::RepositoryFiles;
 use crate::side_by_side::parallel_map;
 
 /// The predicates that always have something to examine, because the loader checks all their arguments.
-const NEVER_EMPTY: [&str; 2] = ["leader", "cordoned"];
+const NEVER_EMPTY: [&str; 1] = ["cordoned"];
 
 fn read_file(extension: &str) -> String {
     let path = format!("tests/scenarios/language_predicates.{extension}");

@@ -16,6 +16,7 @@ mod intervals;
 mod judge;
 mod language_faults;
 mod language_predicates;
+mod language_targets;
 mod misspelt_expectations;
 mod nonexistent_images;
 mod power_cut;

@@ -116,6 +116,15 @@ impl Cluster {
         }
     }
 
+    fn deliver_to_metrics_server(&mut self, cx: &mut Cx<'_>, from: Slot, msg: MetricsIn) {
+        let Some(metrics) = &mut self.metrics else { return };
+        if cx.is_up(cx.me()) {
+            metrics.handle(cx, from, msg);
+        } else {
+            metrics.handle_while_down(cx, from, msg);
+        }
+    }
+
     #[inline]
     fn deliver_to_member(&mut self, cx: &mut Cx<'_>, from: Slot, index: u32, msg: EtcdIn) {
         self.etcd.with(index as usize, |member| member.handle(cx, from, msg));
@@ -217,9 +226,7 @@ impl World for Cluster {
                 }
             }
             (Msg::Metrics(msg), ActorRole::Metrics) => {
-                if let Some(metrics) = &mut self.metrics {
-                    metrics.handle(cx, from, msg);
-                }
+                self.deliver_to_metrics_server(cx, from, msg)
             }
             (Msg::Kubectl(msg), ActorRole::Kubectl) => self.kubectl.handle(cx, from, msg),
             (Msg::Proxy(mut msg), ActorRole::Proxy(n)) => {
@@ -309,6 +316,11 @@ impl World for Cluster {
                 }
             }
         }
+    }
+
+    /// The adapter for custom metrics and the aggregation layer share the metrics server's address.
+    fn is_always_delivered(msg: &Msg) -> bool {
+        matches!(msg, Msg::Metrics(MetricsIn::Query { .. } | MetricsIn::Set { .. }))
     }
 
     fn before_crash(&mut self, slot: Slot, now: crate::kernel::SimTime) {

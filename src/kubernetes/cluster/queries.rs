@@ -15,6 +15,7 @@ use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
 use crate::runtime::{ClientAddress, MissingAddress, PodActivity, Runtime};
 use crate::traffic::TrafficGenerator;
+use crate::wire::Election;
 use crate::wire::etcd::KeyRange;
 use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
 use crate::wire::observer_notes::AppliedRevision;
@@ -31,6 +32,27 @@ pub enum ElectionGroup {
     Scheduler,
     /// The controller managers, which use a Lease.
     Controllers,
+}
+
+impl From<Election> for ElectionGroup {
+    fn from(election: Election) -> ElectionGroup {
+        match election {
+            Election::Etcd => ElectionGroup::Etcd,
+            Election::Scheduler => ElectionGroup::Scheduler,
+            Election::ControllerManager => ElectionGroup::Controllers,
+        }
+    }
+}
+
+impl ElectionGroup {
+    /// The role of the member with this zero-based index.
+    pub const fn role(self, index: u32) -> ActorRole {
+        match self {
+            ElectionGroup::Etcd => ActorRole::Etcd(index),
+            ElectionGroup::Scheduler => ActorRole::Scheduler(index),
+            ElectionGroup::Controllers => ActorRole::Controllers(index),
+        }
+    }
 }
 
 impl Cluster {
@@ -54,6 +76,35 @@ impl Cluster {
         };
         slots.retain(|slot| alive(*slot));
         slots.first().copied()
+    }
+
+    /// The first live voter or replica that does not lead. Without leader election, every replica leads.
+    pub fn follower(&self, group: ElectionGroup, alive: impl Fn(Slot) -> bool) -> Option<Slot> {
+        let follows: Vec<bool> = match group {
+            ElectionGroup::Etcd => {
+                // A member that lags may not know yet that it was promoted or removed.
+                let nodes = || self.etcd.iter().map(Member::node);
+                let voters = nodes().max_by_key(|node| node.applied_index())?.voters();
+                nodes()
+                    .map(|node| voters.contains(node.id()) && node.role() != RaftRole::Leader)
+                    .collect()
+            }
+            ElectionGroup::Scheduler => {
+                self.schedulers.iter().map(|scheduler| !scheduler.is_leader()).collect()
+            }
+            ElectionGroup::Controllers => {
+                self.controllers.iter().map(|manager| !manager.is_leader()).collect()
+            }
+        };
+        (0..).zip(follows).find_map(|(index, follows)| {
+            let slot = self.directory.slot(group.role(index));
+            (follows && alive(slot) && !self.is_shut_out(slot)).then_some(slot)
+        })
+    }
+
+    /// The process of the metrics server, if the add-on is installed.
+    pub fn metrics_server_slot(&self) -> Option<Slot> {
+        self.metrics.is_some().then(|| self.directory.slot(ActorRole::Metrics))
     }
 
     /// The live leader with the highest term.

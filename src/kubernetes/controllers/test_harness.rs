@@ -207,7 +207,12 @@ impl Harness {
                     runner.told(
                         &view,
                         id,
-                        Some(&Arc::new(MetricsResponse { id, samples, served: Arc::default() })),
+                        Some(&Arc::new(MetricsResponse {
+                            id,
+                            samples,
+                            is_server_down: false,
+                            served: Arc::default(),
+                        })),
                     );
                 }
             }

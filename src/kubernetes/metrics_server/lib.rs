@@ -5,7 +5,7 @@
 //! times out.
 //!
 //! It also acts as the adapter for custom and external metrics (Prometheus adapter, KEDA), and serves the
-//! values that were last set from outside.
+//! values that were last set from outside. A real adapter is another process, so these outlast a fault of the server.
 //!
 //! Simplified: it has a fixed list of kubelets instead of watching Nodes, uses their averages instead of
 //! computing rates from counters, and responds to the controller manager directly instead of through the API
@@ -109,6 +109,15 @@ impl MetricsServer {
         }
     }
 
+    /// Handles a message for the adapter while the server is crashed or paused. The query for resource metrics fails.
+    ///
+    /// Simplified: upstream, a request to a frozen server hangs until the aggregator marks its APIService unavailable.
+    pub fn handle_while_down(&mut self, cx: &mut Cx<'_>, from: Slot, msg: MetricsIn) {
+        let MetricsIn::Query { id, .. } = msg else { return self.handle(cx, from, msg) };
+        let response = MetricsResponse { is_server_down: true, ..self.usage(cx.now(), id, &[]) };
+        cx.stream(from, ControllersIn::Metrics(Arc::new(response)));
+    }
+
     /// Scrapes all kubelets and schedules the next scrape.
     ///
     /// Simplified: upstream spreads the requests randomly over up to 4 s.
@@ -148,7 +157,8 @@ impl MetricsServer {
         {
             shared_workload_cpu::distribute_load_across_pods(loads, &mut samples);
         }
-        MetricsResponse { id, samples: samples.into(), served: Arc::clone(&self.custom_metrics) }
+        let served = Arc::clone(&self.custom_metrics);
+        MetricsResponse { id, samples: samples.into(), is_server_down: false, served }
     }
 }
 

@@ -136,7 +136,7 @@ impl Config {
     }
 
     /// Whether leader election is enabled (`--leader-elect`).
-    pub(super) const fn is_leader_election_enabled(&self) -> bool {
+    pub const fn is_leader_election_enabled(&self) -> bool {
         self.leader_elect_lease_duration.as_nanos() != 0
     }
 

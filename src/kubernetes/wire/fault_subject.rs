@@ -49,10 +49,12 @@ pub enum ClusterPart {
     ControlPlane(u32),
     ControllerManager(u32),
     Etcd(u32),
+    Follower(Election),
     /// The machine of an object's first pod. The object is given as `deployment/web`.
     HostOf(Str),
     Kubelet(Str),
     Leader(Election),
+    MetricsServer,
     Node(Str),
     Outside,
     Proxy(Str),
@@ -64,7 +66,7 @@ pub enum ClusterPart {
 impl ClusterPart {
     /// Whether the part is looked up when its step runs, so that two steps with it may affect different processes.
     pub const fn is_dynamic(&self) -> bool {
-        matches!(self, ClusterPart::Leader(_) | ClusterPart::HostOf(_))
+        matches!(self, ClusterPart::Leader(_) | ClusterPart::Follower(_) | ClusterPart::HostOf(_))
     }
 }
 
@@ -75,9 +77,11 @@ impl fmt::Display for ClusterPart {
             ClusterPart::ControlPlane(number) => write!(f, "control_plane({number})"),
             ClusterPart::ControllerManager(number) => write!(f, "controller_manager({number})"),
             ClusterPart::Etcd(number) => write!(f, "etcd({number})"),
+            ClusterPart::Follower(election) => write!(f, "follower({})", election.keyword()),
             ClusterPart::HostOf(object) => write!(f, "host_of(\"{object}\")"),
             ClusterPart::Kubelet(name) => write!(f, "kubelet(\"{name}\")"),
             ClusterPart::Leader(election) => write!(f, "leader({})", election.keyword()),
+            ClusterPart::MetricsServer => f.write_str("metrics_server"),
             ClusterPart::Node(name) => write!(f, "node(\"{name}\")"),
             ClusterPart::Outside => f.write_str("outside"),
             ClusterPart::Proxy(name) => write!(f, "proxy(\"{name}\")"),

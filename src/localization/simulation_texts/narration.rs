@@ -22,6 +22,8 @@ crate::texts! {
         Runtime { tr: "{name} düğümündeki konteyner çalışma zamanı", en: "the container runtime of {name}" },
         Proxy { tr: "{name} düğümündeki kube-proxy", en: "the kube-proxy of {name}" },
         Leader { tr: "{name} lideri", en: "the leader of {name}" },
+        Follower { tr: "bir {name} takipçisi", en: "a follower of {name}" },
+        MetricsServer { tr: "ölçüm sunucusu (metrics-server)", en: "the metrics server" },
         HostOf { tr: "{name} nesnesinin bulunduğu düğüm", en: "the machine under {name}" },
         Outside { tr: "kümenin dışı", en: "the world outside" },
     }

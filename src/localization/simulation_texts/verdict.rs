@@ -148,6 +148,8 @@ crate::texts! {
             tr: "{revisions} yazma, {elections} seçim, lidersiz geçen süre {leaderless}",
             en: "{revisions} write(s), {elections} election(s), {leaderless} without a leader",
         },
+        Latency { tr: "gecikme ({client})", en: "latency ({client})" },
+        LatencyText { tr: "ortanca {median}, p99 {p99}, en uzun {max}", en: "median {median}, p99 {p99}, maximum {max}" },
         Requests { tr: "istekler ({service})", en: "requests ({service})" },
         RequestsText {
             tr: "{served} yanıtlandı, {lost} kayboldu, erişilebilirlik {percent}",
@@ -237,6 +239,7 @@ crate::texts! {
         Settles { tr: "{window}{that} ve öyle kalmalı", en: "{that}{window} and stay that way" },
         Before { tr: "önce {first}, ancak ondan sonra {then}", en: "first {first}, and only then {then}" },
         Count { tr: "{window}{event} {bounds} kez kaydedilmeli", en: "the number of times that {event} is recorded{window} must be {bounds}" },
+        Elections { tr: "{window}{group} içinde kazanılan lider seçimi sayısı {bounds} olmalı", en: "the number of elections won in {group}{window} must be {bounds}" },
         Requests { tr: "{window}{bounds}", en: "{bounds}{window}" },
         RequestsOf { tr: "{window}{traffic} adlı istemci için {bounds}", en: "for client {traffic}, {bounds}{window}" },
         From { tr: "{from} anından sonra ", en: " after {from}" },
@@ -254,6 +257,7 @@ crate::texts! {
         Encrypted { tr: "{object} etcd'de şifreli {must}", en: "{object} {must} be encrypted in etcd" },
         Endpoints { tr: "{service} servisinin hazır uç sayısı {bounds} {must}", en: "the number of ready endpoints of service {service} {must} be {bounds}" },
         Leader { tr: "{group} içinde tek bir lider {must}", en: "{group} {must} have exactly one leader" },
+        LeaderIs { tr: "{member} lider {must}", en: "{member} {must} be the leader" },
         Tainted { tr: "{node} düğümünde {taint} lekesi {must}", en: "node {node} {must} have the taint {taint}" },
         Cordoned { tr: "{node} düğümü yerleşime kapalı {must}", en: "node {node} {must} be cordoned" },
         Can { tr: "{user} kullanıcısının {namespace} ad alanında {verb} {resource} izni {must}", en: "{user} {must} be allowed to {verb} {resource} in {namespace}" },
@@ -292,6 +296,7 @@ crate::texts! {
         AvailabilityAtLeast { tr: "erişilebilirlik en az {percent} olmalı", en: "availability must be at least {percent}" },
         NearAtLeast { tr: "aynı düğümden gelen yanıtların oranı en az {percent} olmalı", en: "at least {percent} of the answers must come from the client's own node" },
         Latency { tr: "yanıtların yüzde 99'u en geç {span} içinde gelmeli", en: "99 of 100 answers must come within {span}" },
+        LatencyAtLeast { tr: "p99 gecikme en az {span} olmalı", en: "the p99 latency must be at least {span}" },
         Any { tr: "en az 1", en: "at least 1" },
     }
 }
@@ -311,6 +316,9 @@ crate::texts! {
         Taints { tr: "lekeler: {names}", en: "taints: {names}" },
         Pods { tr: "{count} pod", en: "{count} pod(s)" },
         Events { tr: "{count} olay", en: "{count} Event(s)" },
+        NoElection { tr: "hiçbir seçim kazanılmadı", en: "no election was won" },
+        OneElection { tr: "1 seçim: {name}, {at} anında kazandı", en: "1 election, which {name} won at {at}" },
+        Elections { tr: "{count} seçim; sonuncusunu {name}, {at} anında kazandı", en: "{count} elections; {name} won the last at {at}" },
         NoLeader { tr: "lider yok", en: "no leader" },
         Leader { tr: "lider {name}", en: "the leader is {name}" },
         Order { tr: "ilki {first}, ikincisi {then}", en: "the first one: {first}, the second one: {then}" },

@@ -3,10 +3,11 @@
 use crate::kernel::Span;
 use crate::scenario::default_scenario::job_of_default_predicate;
 use crate::scenario::expect::count::Events;
+use crate::scenario::expect::elections::Elections;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    AccessCheck, Audited, CommandOutputPredicate, EtcdState, HasCondition, PodsPredicate,
-    Predicate, Replicas, WhoCan,
+    AccessCheck, Audited, CommandOutputPredicate, EtcdState, FieldPredicate, HasCondition,
+    LeaderPredicate, PodsPredicate, Predicate, Replicas, WhoCan,
 };
 use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
@@ -89,6 +90,7 @@ pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
             ];
             ExpectationText::Count.fill(lang, &args)
         }
+        Expectation::Elections(spec) => describe_elections(spec, lang),
         Expectation::Guarantee(spec) => {
             let text = spec.property().map_or("", |property| property.text().template(lang));
             let window = window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0));
@@ -110,6 +112,7 @@ pub(super) fn node_of(expectation: &Expectation) -> Option<&str> {
         Expectation::Settles(spec) => predicate_node(&spec.that),
         Expectation::Before(spec) => predicate_node(&spec.first),
         Expectation::Count(_)
+        | Expectation::Elections(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => None,
@@ -185,6 +188,16 @@ fn describe_event(filter: &EventFilter, lang: Lang) -> String {
     ExpectationText::Event.fill(lang, &[("what", words.join(" "))])
 }
 
+fn describe_elections(spec: &Elections, lang: Lang) -> String {
+    let until = spec.until.as_ref().map(|until| until.value.0);
+    let args = [
+        ("group", spec.of.to_string()),
+        ("bounds", describe_bounds([spec.at_least, spec.at_most, spec.exactly], lang)),
+        ("window", describe_window(spec.from.value.0, until, lang)),
+    ];
+    ExpectationText::Elections.fill(lang, &args)
+}
+
 fn describe_upkeep(spec: &Upkeep, lang: Lang) -> String {
     let number = |key: ExpectationText, bound: Option<u64>| {
         bound.map(|number| key.fill(lang, &[("count", number_format::format_count(lang, number))]))
@@ -229,6 +242,10 @@ fn describe_requests(spec: &Requests, lang: Lang) -> String {
     );
     parts.extend(spec.p99_at_most.map(|span| {
         ExpectationText::Latency
+            .fill(lang, &[("span", number_format::compact_duration(lang, span.0))])
+    }));
+    parts.extend(spec.p99_at_least.map(|span| {
+        ExpectationText::LatencyAtLeast
             .fill(lang, &[("span", number_format::compact_duration(lang, span.0))])
     }));
     let until = spec.until.as_ref().map(|until| until.value.0);
@@ -283,7 +300,7 @@ fn describe_predicate(predicate: &Predicate, is_negated: bool, lang: Lang) -> St
             let service = spec.service.value.trim_start_matches("default/").to_owned();
             clause(ExpectationText::Endpoints, [("service", service), ("bounds", bounds)])
         }
-        Predicate::Leader(group) => clause(ExpectationText::Leader, [("group", group.to_string())]),
+        Predicate::Leader(spec) => describe_leader(spec),
         Predicate::Tainted(spec) => {
             let effect = spec.effect.map(|effect| format!(":{}", effect.name()));
             let taint = format!("{}{}", spec.key, effect.unwrap_or_default());
@@ -297,12 +314,7 @@ fn describe_predicate(predicate: &Predicate, is_negated: bool, lang: Lang) -> St
         Predicate::Event(filter) => {
             clause(ExpectationClause::Recorded, [("event", describe_event(filter, lang))])
         }
-        Predicate::Field(spec) => describe_value(
-            ExpectationText::Field,
-            &spec.of.value,
-            spec.path.to_string(),
-            &spec.is.0,
-        ),
+        Predicate::Field(spec) => describe_field(spec, lang),
         Predicate::Data(spec) => {
             let key = if spec.is.is_some() { ExpectationText::Data } else { ExpectationText::File };
             let expected = spec.is.as_ref().map_or("", |expected| &expected.0);
@@ -334,6 +346,24 @@ fn describe_value(
     value: &str,
 ) -> Clause {
     clause(key, [("object", object.to_string()), ("path", path), ("is", value.to_owned())])
+}
+
+fn describe_leader(spec: &LeaderPredicate) -> Clause {
+    let Some(number) = &spec.is else {
+        return clause(ExpectationText::Leader, [("group", spec.of.to_string())]);
+    };
+    let member = format!("{}-{number}", spec.of.keyword().replace('_', "-"));
+    clause(ExpectationText::LeaderIs, [("member", member)])
+}
+
+fn describe_field(spec: &FieldPredicate, lang: Lang) -> Clause {
+    let mut parts: Vec<String> = spec.is.iter().map(|expected| expected.0.clone()).collect();
+    for (key, bound) in
+        [(ExpectationText::AtLeast, &spec.at_least), (ExpectationText::AtMost, &spec.at_most)]
+    {
+        parts.extend(bound.as_ref().map(|bound| key.fill(lang, &[("count", &bound.value.0)])));
+    }
+    describe_value(ExpectationText::Field, &spec.of.value, spec.path.to_string(), &parts.join(", "))
 }
 
 fn describe_condition(spec: &HasCondition) -> Clause {

@@ -88,6 +88,10 @@ fn describe_part(part: &ClusterPart, lang: Lang) -> String {
         ClusterPart::Leader(election) => {
             (FaultTargetText::Leader, election.keyword().replace('_', "-"))
         }
+        ClusterPart::Follower(election) => {
+            (FaultTargetText::Follower, election.keyword().replace('_', "-"))
+        }
+        ClusterPart::MetricsServer => return FaultTargetText::MetricsServer.text(lang).to_owned(),
         ClusterPart::HostOf(object) => (FaultTargetText::HostOf, object.to_string()),
     };
     key.fill(lang, &[("name", &name)])

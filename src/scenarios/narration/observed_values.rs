@@ -38,6 +38,17 @@ pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
         ObservedValue::Pods(count) => counted(ObservationText::Pods, *count),
         ObservedValue::ReadyEndpoints(count) => counted(ObservationText::Endpoints, *count),
         ObservedValue::Events(count) => counted(ObservationText::Events, *count),
+        ObservedValue::Elections { last: None, .. } => plain(ObservationText::NoElection),
+        ObservedValue::Elections { count, last: Some((at, winner)) } => {
+            let key =
+                if *count == 1 { ObservationText::OneElection } else { ObservationText::Elections };
+            let args = [
+                ("count", format_count(lang, *count)),
+                ("name", winner.to_string()),
+                ("at", describe_time(Some(*at), lang)),
+            ];
+            key.fill(lang, &args)
+        }
         ObservedValue::ViolatedProperty(name) => {
             EtcdRunMessage::IsViolated.fill(lang, &[("property", name)])
         }

@@ -2,8 +2,11 @@
 //!
 //! All values are integers; percentages are computed for display.
 
+use std::ops::RangeInclusive;
+
 use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Str};
-use crate::kernel::{ChunkedList, NoteRecord, OrderedMap, SimTime, Span};
+use crate::cluster::ElectionGroup;
+use crate::kernel::{ChunkedList, NoteRecord, OrderedMap, SimTime, Slot, Span};
 use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLossReason, RequestNote};
 use crate::wire::{FaultKind, Note};
 
@@ -70,6 +73,16 @@ impl RequestCounts {
     }
 }
 
+/// An election that a member won: by Raft, or by acquiring a Lease.
+#[derive(Clone, Copy, Debug)]
+pub struct WonElection {
+    /// When the member reported that it leads.
+    pub at: SimTime,
+    /// The member's process.
+    pub winner: Slot,
+    group: ElectionGroup,
+}
+
 /// The metrics of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Metrics {
@@ -105,6 +118,8 @@ pub struct Metrics {
     pub write_latency: LatencyHistogram,
     /// The number of successful Raft elections.
     pub elections: u64,
+    /// The elections of all groups, oldest first.
+    won: ChunkedList<WonElection>,
     /// The current Raft leader.
     pub raft_leader: Option<u64>,
     /// The start of the current leaderless period, if any.
@@ -153,31 +168,12 @@ impl Metrics {
 
     pub(super) fn record_note(&mut self, record: &NoteRecord<Note>) {
         match &record.note {
-            Note::Request(request) => {
-                let counts = self.requests.entry(request.service.clone()).or_default();
-                counts.record_request(record.at, request.took, request.lost);
-                if let Some(routing) = &request.led {
-                    let route = (routing.kind, routing.by.clone());
-                    let key = (routing.rule.clone(), route, routing.service.clone());
-                    self.requests_by_route.entry(key).or_default().record_request(
-                        record.at,
-                        request.took,
-                        request.lost,
-                    );
-                }
-                if let (None, Some(pod), false) = (request.lost, &request.pod, self.brief) {
-                    let by_pod = self.served_by.entry(request.service.clone()).or_default();
-                    *by_pod.entry(pod.name.clone()).or_default() += 1;
-                    let last_served = self.last_served.entry(request.client.clone()).or_default();
-                    last_served.insert(pod.name.clone(), record.at);
-                }
-                let counts = self.clients.entry(request.client.clone()).or_default();
-                counts.record_request(record.at, request.took, request.lost);
+            Note::Request(request) => self.record_request(record.at, request),
+            Note::Leading { lease, identity, leads: true } => {
+                self.record_lease_holder(record, lease, identity);
             }
-            Note::Leading { lease, identity, leads } => {
-                if *leads {
-                    self.lease_holders.insert(lease.clone(), identity.clone());
-                } else if self.lease_holders.get(lease) == Some(identity) {
+            Note::Leading { lease, identity, leads: false } => {
+                if self.lease_holders.get(lease) == Some(identity) {
                     self.lease_holders.remove(lease);
                 }
             }
@@ -190,8 +186,12 @@ impl Metrics {
             }
             Note::Raft(RaftNote::Role { member, term, role, leader }) => {
                 let [member, leader] = [*member, *leader].map(crate::wire::etcd::member_number);
-                self.roles.insert(member, (*term, *role, leader));
+                let before = self.roles.insert(member, (*term, *role, leader));
                 self.record_role(record.at, member, *role);
+                if *role == RaftRole::Leader && before != Some((*term, *role, leader)) {
+                    let group = ElectionGroup::Etcd;
+                    self.won.push(WonElection { at: record.at, winner: record.actor, group });
+                }
             }
             Note::Fault { kind: FaultKind::ElectionTrial, .. } => self.waits_for_followers = true,
             Note::Applied(applied) => self.record_write(record.at, applied.revision),
@@ -218,6 +218,37 @@ impl Metrics {
             | Note::Step(_)
             | Note::Because(_) => {}
         }
+    }
+
+    fn record_request(&mut self, at: SimTime, request: &RequestNote) {
+        let counts = self.requests.entry(request.service.clone()).or_default();
+        counts.record_request(at, request.took, request.lost);
+        if let Some(routing) = &request.led {
+            let route = (routing.kind, routing.by.clone());
+            let key = (routing.rule.clone(), route, routing.service.clone());
+            self.requests_by_route.entry(key).or_default().record_request(
+                at,
+                request.took,
+                request.lost,
+            );
+        }
+        if let (None, Some(pod), false) = (request.lost, &request.pod, self.brief) {
+            let by_pod = self.served_by.entry(request.service.clone()).or_default();
+            *by_pod.entry(pod.name.clone()).or_default() += 1;
+            let last_served = self.last_served.entry(request.client.clone()).or_default();
+            last_served.insert(pod.name.clone(), at);
+        }
+        let counts = self.clients.entry(request.client.clone()).or_default();
+        counts.record_request(at, request.took, request.lost);
+    }
+
+    fn record_lease_holder(&mut self, record: &NoteRecord<Note>, lease: &Str, identity: &Str) {
+        self.lease_holders.insert(lease.clone(), identity.clone());
+        let group = match lease.as_str() {
+            "kube-scheduler" => ElectionGroup::Scheduler,
+            _ => ElectionGroup::Controllers,
+        };
+        self.won.push(WonElection { at: record.at, winner: record.actor, group });
     }
 
     /// Returns the numbers of served and lost requests for the given client, or for all clients if `client`
@@ -279,6 +310,20 @@ impl Metrics {
             count += added;
             (count > max).then_some((*at, &**event))
         })
+    }
+
+    /// The elections of a group that were won in a time window, oldest first.
+    pub fn won_elections(
+        &self,
+        group: ElectionGroup,
+        window: RangeInclusive<SimTime>,
+    ) -> impl Iterator<Item = &WonElection> {
+        self.won.iter().filter(move |won| won.group == group && window.contains(&won.at))
+    }
+
+    /// The winner of a group's latest election. While the group has a leader, this is it.
+    pub fn last_winner(&self, group: ElectionGroup) -> Option<Slot> {
+        Some(self.won.iter().rev().find(|won| won.group == group)?.winner)
     }
 
     /// The Raft leader, if a majority of the members recognize it.

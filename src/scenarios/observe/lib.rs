@@ -92,7 +92,7 @@ mod unsettled_workloads;
 mod written_volume_data;
 
 pub use audit_log::audit_event_to_json;
-pub use availability_stats::{Metrics, RequestCounts};
+pub use availability_stats::{Metrics, RequestCounts, WonElection};
 pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
 pub use command_runs::CommandRun;
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};

@@ -108,6 +108,7 @@ fn leaf_predicates(plan: &Plan) -> Vec<(&Predicate, bool)> {
                 stack.extend([(&expected.first, Some(true)), (&expected.then, Some(true))])
             }
             Expectation::Count(_)
+            | Expectation::Elections(_)
             | Expectation::Requests(_)
             | Expectation::Upkeep(_)
             | Expectation::Guarantee(_) => {}

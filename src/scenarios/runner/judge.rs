@@ -6,6 +6,7 @@
 
 mod cached_predicate;
 mod cpu_delays;
+mod elections_expectation;
 mod expectation_state;
 mod monitored_expectation;
 mod outcome;

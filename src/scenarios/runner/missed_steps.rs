@@ -199,6 +199,7 @@ fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
             Expectation::Always(spec) | Expectation::Never(spec) => (SimTime::ZERO, &spec.until),
             Expectation::Eventually(spec) => (SimTime::ZERO + spec.from.value.0, &spec.within),
             Expectation::Count(spec) => (SimTime::ZERO, &spec.until),
+            Expectation::Elections(spec) => (SimTime::ZERO, &spec.until),
             Expectation::Requests(spec) => (SimTime::ZERO, &spec.until),
             Expectation::Guarantee(spec) => (SimTime::ZERO, &spec.until),
             Expectation::Upkeep(spec) => (SimTime::ZERO, &spec.until),

@@ -42,6 +42,13 @@ pub enum ObservedValue {
     ReadyEndpoints(u64),
     /// The number of matching Events.
     Events(u64),
+    /// The elections that were won in a window.
+    Elections {
+        /// Their number.
+        count: u64,
+        /// The time and the winner of the last one.
+        last: Option<(SimTime, Str)>,
+    },
     /// The name of the leader, if there is one.
     Leader(Option<String>),
     /// The keys of a node's taints.
@@ -147,8 +154,11 @@ pub struct ObservedRequests {
     pub served: u64,
     /// The number of lost requests, including those that were in flight at the end of the run.
     pub lost: u64,
-    /// The highest 99th percentile latency of all clients, or `None` if no latency was measured.
+    /// The highest 99th percentile latency of all clients, or `None` if no latency was measured. It is the lowest
+    /// one if `is_too_fast`.
     pub p99: Option<Span>,
+    /// Whether only `p99_at_least`, of the two bounds on latency, is unmet.
+    pub is_too_fast: bool,
     /// Whether that percentile is a request that timed out, so that `p99` is only a lower bound.
     pub is_p99_timeout: bool,
     /// The number of pods that answered, if the expectation limits it.
@@ -216,6 +226,7 @@ impl fmt::Display for ObservedValue {
             ObservedValue::Pods(count) => write!(f, "{count} pods"),
             ObservedValue::ReadyEndpoints(count) => write!(f, "{count} ready endpoints"),
             ObservedValue::Events(count) => write!(f, "{count}"),
+            ObservedValue::Elections { count, .. } => write!(f, "{count} elections"),
             ObservedValue::Leader(Some(name)) => write!(f, "leader {name}"),
             ObservedValue::Leader(None) => f.write_str("no leader"),
             ObservedValue::Taints(keys) => write!(f, "taints [{}]", keys.join(", ")),

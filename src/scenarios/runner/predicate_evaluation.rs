@@ -21,8 +21,8 @@ use crate::observe::{CommittedState, Observation, is_system_pod};
 use crate::observed_value::{ObservedValue, ReplicaCount};
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    EndpointsPredicate, FieldPredicate, FileContentPredicate, HasCondition, PodsPredicate,
-    Predicate, Replicas,
+    EndpointsPredicate, FieldPredicate, FileContentPredicate, HasCondition, LeaderPredicate,
+    PodsPredicate, Predicate, Replicas,
 };
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::Election;
@@ -80,7 +80,7 @@ pub fn evaluate_predicate(predicate: &Predicate, observation: &Observation) -> E
         }
         Predicate::Encrypted(spec) => check_encrypted(&spec.of.value, model),
         Predicate::Endpoints(spec) => check_endpoints(spec, model),
-        Predicate::Leader(election) => check_leader(*election, observation),
+        Predicate::Leader(spec) => check_leader(spec, observation),
         Predicate::Tainted(spec) => {
             let node = get_node(&spec.node.value, model);
             let taints = node.map(|node| node.spec.taints.as_slice()).unwrap_or_default();
@@ -435,17 +435,23 @@ fn check_endpoints(spec: &EndpointsPredicate, model: &CommittedState) -> Evaluat
     Evaluation::new(fits, ObservedValue::ReadyEndpoints(count))
 }
 
-fn check_leader(election: Election, observation: &Observation) -> Evaluation {
-    let metrics = &observation.metrics;
-    let (group, leader) = match election {
-        Election::Etcd => (ElectionGroup::Etcd, metrics.raft_leader_known()),
-        Election::Scheduler => (ElectionGroup::Scheduler, metrics.lease_leader("kube-scheduler")),
-        Election::ControllerManager => {
-            (ElectionGroup::Controllers, metrics.lease_leader("kube-controller-manager"))
-        }
+fn check_leader(spec: &LeaderPredicate, observation: &Observation) -> Evaluation {
+    let (metrics, group) = (&observation.metrics, ElectionGroup::from(spec.of));
+    let leader = match spec.of {
+        Election::Etcd => metrics.raft_leader_known(),
+        Election::Scheduler => metrics.lease_leader("kube-scheduler"),
+        Election::ControllerManager => metrics.lease_leader("kube-controller-manager"),
     };
     let leader = leader.filter(|_| !observation.has_leader_timed_out(group));
-    Evaluation::new(leader.is_some(), ObservedValue::Leader(leader.map(|name| name.to_string())))
+    let (Some(_), Some(number)) = (&leader, &spec.is) else {
+        return Evaluation::new(leader.is_some(), ObservedValue::Leader(leader));
+    };
+
+    let directory = &observation.directory;
+    let winner = metrics.last_winner(group);
+    let expected = number.value.checked_sub(1).map(|index| directory.slot(group.role(index)));
+    let name = winner.map(|slot| directory.name(slot).to_string());
+    Evaluation::new(winner == expected, ObservedValue::Leader(name))
 }
 
 /// Checks a file's contents in every ready pod and reports the first mismatch.
@@ -464,6 +470,6 @@ fn check_file_data(spec: &FileContentPredicate, observation: &Observation) -> Ev
 }
 
 fn check_field(spec: &FieldPredicate, object: &Object) -> Evaluation {
-    let (is_equal, value) = spec.compare(&object.to_json());
-    Evaluation::new(is_equal, ObservedValue::Field { path: spec.path.value.to_string(), value })
+    let (holds, value) = spec.compare(&object.to_json());
+    Evaluation::new(holds, ObservedValue::Field { path: spec.path.value.to_string(), value })
 }

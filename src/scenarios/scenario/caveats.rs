@@ -349,6 +349,7 @@ impl Caveat {
                 let super::expect::count::Events::Event(filter) = &check.of;
                 return self.affects_event_filter(filter, failed);
             }
+            Expectation::Elections(_) => return false,
             Expectation::Guarantee(_) => return failed,
             Expectation::Requests(_) | Expectation::Upkeep(_) => {
                 return failed || self.turn == CaveatKind::Blocks;

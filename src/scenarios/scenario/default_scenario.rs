@@ -126,11 +126,7 @@ fn cron_job_trigger_step(object: &Object, at: TimeSpan) -> Option<Step> {
     let (namespace, name) = (cron.metadata.namespace.to_string(), cron.metadata.name.to_string());
     let from = Spanned::bare(ObjectRef { kind: Kind::CronJob, namespace, name });
     let action = Action::CreateJob(CreateJob { from });
-    Some(Step {
-        at: Spanned::bare(Duration(at)),
-        action: Spanned::bare(action),
-        note: String::new(),
-    })
+    Some(Step::once(at, Spanned::bare(action), String::new()))
 }
 
 /// If the step is the trial Job of a CronJob, which Prova generated, returns that CronJob.
@@ -172,11 +168,8 @@ pub(crate) fn generated_object_step(
         manifest.objects.iter().any(|item| item.object.meta().namespace == namespace)
     };
     let index = manifests.iter().position(exists).unwrap_or(manifests.len());
-    Step {
-        at: Spanned::bare(Duration(generated_step_time(manifests, index))),
-        action: Spanned::bare(Action::Apply(ApplyManifest { manifest })),
-        note: String::new(),
-    }
+    let action = Spanned::bare(Action::Apply(ApplyManifest { manifest }));
+    Step::once(generated_step_time(manifests, index), action, String::new())
 }
 
 /// The latest event implied by the pod spec: a probe's failure threshold, a delayed command failure or a

@@ -23,6 +23,7 @@ pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
         Expectation::Settles(spec) => referenced_object(&spec.that),
         Expectation::Before(spec) => referenced_object(&spec.first),
         Expectation::Count(_)
+        | Expectation::Elections(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => None,

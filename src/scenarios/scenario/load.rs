@@ -15,6 +15,7 @@ mod read_source_files;
 mod redacted_diagnostics;
 mod rendered_charts;
 mod step_examples;
+mod step_manifests;
 mod value_suggestions;
 mod values_for_dump;
 
@@ -31,7 +32,6 @@ use crate::plan::{EarlyHook, Plan};
 use crate::schema::{LANGUAGE_VERSION, Scenario, Step};
 use crate::simulation_texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 use crate::source::{FileId, ReadError, SourceFiles, SourceLocation, Sources, Span};
-use crate::steps::Action;
 use crate::syntax_tree::deserializer;
 use crate::syntax_tree::deserializer::DeserializeContext;
 use crate::syntax_tree::spanned::Spanned;
@@ -356,15 +356,7 @@ impl<'s> ScenarioLoader<'s> {
             manifests.extend(loaded.map(|manifest| Manifest { argument, ..manifest }));
         }
         manifests.extend(self.load_arguments(&more, &overrides.folders, scenario.apply.len()));
-        let mut later = OrderedMap::new();
-        for (number, step) in scenario.steps.iter().enumerate() {
-            if let Some(manifests) = self.load_step_manifests(from, step) {
-                if matches!(step.action.value, Action::PutManifest(_)) {
-                    manifest::check_static_pods(&manifests, &mut self.diagnostics);
-                }
-                later.insert(number, manifests);
-            }
-        }
+        let mut later = self.load_manifests_of_steps(from, &scenario.steps);
         self.report_empty_files(&manifests);
         later.values().for_each(|manifests| self.report_empty_files(manifests));
         self.prepare_manifests((&mut manifests, &mut later), Some(&scenario), overrides);

@@ -7,20 +7,63 @@ use crate::kernel::StableSort as _;
 
 use super::expect::ExpectationSpec as _;
 use super::insert_source_entry::{parse_scenario, parse_tree};
-use super::schema::Scenario;
+use super::scalar_types::Duration;
+use super::schema::{Scenario, Step};
 use super::source::Span;
 use super::syntax_tree::Value;
 
-/// Removes the step with this index in time order, if it exists. Returns `None` if the text is not a
-/// scenario.
+/// Removes the step with this index in time order, if it exists. Of a repeated step, only that repetition is
+/// removed. Returns `None` if the text is not a scenario.
 pub fn without_step(text: &str, number: usize) -> Option<String> {
     let scenario: Scenario = parse_scenario(text)?;
-    let mut order: Vec<usize> = (0..scenario.steps.len()).collect();
-    order.stable_sort_by_key(|index| scenario.steps[*index].at.value);
-    match order.get(number) {
-        Some(index) => without_entry(text, "steps", *index),
-        None => Some(text.to_owned()),
+    let mut order = Vec::new();
+    for (index, entry) in Step::by_entry(&scenario.steps).enumerate() {
+        order.extend((0..entry.len()).map(|repetition| (index, entry, repetition)));
     }
+    order.stable_sort_by_key(|(_, entry, repetition)| entry[*repetition].at.value);
+
+    let Some(&(index, entry, repetition)) = order.get(number) else { return Some(text.to_owned()) };
+    keep_repetitions(text, index, &[&entry[..repetition], &entry[repetition + 1..]])
+}
+
+/// Removes the steps and repetitions after `end`. Returns `None` if the text is not a scenario.
+pub fn without_steps_after(text: &str, end: Duration) -> Option<String> {
+    let scenario: Scenario = parse_scenario(text)?;
+    let entries: Vec<&[Step]> = Step::by_entry(&scenario.steps).collect();
+    let mut text = text.to_owned();
+    for (index, entry) in entries.into_iter().enumerate().rev() {
+        let kept = entry.partition_point(|step| step.at.value <= end);
+        if kept < entry.len() {
+            text = keep_repetitions(&text, index, &[&entry[..kept]])?;
+        }
+    }
+    Some(text)
+}
+
+/// Replaces the entry at `index` of `steps` with one entry for each series of its repetitions that is not empty.
+fn keep_repetitions(text: &str, index: usize, series: &[&[Step]]) -> Option<String> {
+    if series.iter().all(|steps| steps.is_empty()) {
+        return without_entry(text, "steps", index);
+    }
+
+    let entry = parse_tree(text)?.get("steps")?.items().get(index)?.span;
+    let mut entries = Vec::new();
+    for steps in series {
+        let Some(first) = steps.first() else { continue };
+        let mut values = [
+            (first.at.span, format!("\"{}\"", first.at.value)),
+            (first.times.as_ref()?.span, steps.len().to_string()),
+        ];
+        if values[0].0.start > values[1].0.start {
+            values.reverse();
+        }
+        let [(left, left_value), (right, right_value)] = values;
+        let before = text.get(entry.start..left.start)?;
+        let between = text.get(left.end..right.start)?;
+        let after = text.get(right.end..entry.end)?;
+        entries.push(format!("{before}{left_value}{between}{right_value}{after}"));
+    }
+    Some(format!("{}{}{}", text.get(..entry.start)?, entries.join(", "), text.get(entry.end..)?))
 }
 
 /// Removes the steps, expectations and bookmarks that start after `until`. Returns `None` if the text is not
@@ -28,17 +71,18 @@ pub fn without_step(text: &str, number: usize) -> Option<String> {
 pub fn without_entries_after_end(text: &str) -> Option<String> {
     let scenario: Scenario = parse_scenario(text)?;
     let until = scenario.until.value;
-    let steps = scenario.steps.iter().map(|step| step.at.value > until);
     let expect = scenario.expect.iter().map(|check| check.value.begins() >= until);
     let marks = scenario.bookmarks.iter();
     let marks = marks.map(|mark| mark.at.as_ref().is_some_and(|at| at.value > until));
-    let lists: [(&str, Vec<bool>); 3] =
-        [("steps", steps.collect()), ("expect", expect.collect()), ("bookmarks", marks.collect())];
+    let lists: [(&str, Vec<bool>); 2] =
+        [("expect", expect.collect()), ("bookmarks", marks.collect())];
     let mut late = lists.iter().flat_map(|(list, late)| {
         let indexes = late.iter().enumerate().rev().filter(|(_, late)| **late);
         indexes.map(move |(index, _)| (*list, index))
     });
-    late.try_fold(text.to_owned(), |text, (list, index)| without_entry(&text, list, index))
+    late.try_fold(without_steps_after(text, until)?, |text, (list, index)| {
+        without_entry(&text, list, index)
+    })
 }
 
 /// Removes the entry at index `number` from `list`. Returns `None` if there is no such entry.
@@ -176,6 +220,22 @@ mod tests {
         let left = without_entries_after_end(text).expect("a scenario");
         let flat: String = left.split_whitespace().collect();
         assert_eq!(flat, "(title:\"a\",until:\"5s\",steps:[(at:\"5s\",do:heal()),],bookmarks:[])");
+    }
+
+    #[test]
+    fn repetitions_are_removed_one_by_one() {
+        let scenario = |steps: &str| format!("(title: \"a\", steps: [{steps}])");
+        let entry =
+            |at, times| format!("(times: {times}, every: \"2s\", at: \"{at}\", do: heal())");
+        let text = scenario(&format!("{}, (at: \"2s\", do: heal())", entry("1s", 4)));
+        let with_single = |steps: String| scenario(&format!("{steps}, (at: \"2s\", do: heal())"));
+
+        assert_eq!(without_step(&text, 0), Some(with_single(entry("3s", 3))));
+        assert_eq!(without_step(&text, 1), Some(scenario(&format!("{}, ", entry("1s", 4)))));
+        let split = format!("{}, {}", entry("1s", 1), entry("5s", 2));
+        assert_eq!(without_step(&text, 2), Some(with_single(split)));
+        let cut = without_steps_after(&text, "3s".parse().unwrap());
+        assert_eq!(cut, Some(with_single(entry("1s", 2))));
     }
 
     #[test]

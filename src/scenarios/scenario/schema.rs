@@ -10,6 +10,7 @@ mod client_traffic;
 mod machine_devices;
 mod manifest_sources;
 mod node_group_autoscaling;
+mod timed_steps;
 mod webhook_responses;
 mod without_kubernetes;
 
@@ -20,7 +21,6 @@ use crate::expect::Expectation;
 use crate::expect::predicate::Predicate;
 use crate::kernel::OrderedMap;
 use crate::scalar_types::{Cpu, Duration, Ratio, Size};
-use crate::steps::Action;
 use crate::syntax_tree::spanned::Spanned;
 
 pub use client_traffic::{Cycle, Ramp, Rate, RatePoint, Traffic};
@@ -28,6 +28,7 @@ pub use machine_devices::Devices;
 pub(crate) use machine_devices::devices_by_driver;
 pub use manifest_sources::{Dump, ManifestSource, Many};
 pub use node_group_autoscaling::Autoscale;
+pub use timed_steps::{Step, deserialize_steps};
 pub use webhook_responses::Webhook;
 pub use without_kubernetes::{BeforeKubernetes, ManualContainers, Night, RestartScriptSpec};
 
@@ -66,8 +67,8 @@ pub struct Scenario {
     /// Clients that call Services.
     #[serde(default)]
     pub traffic: Vec<Traffic>,
-    /// The timed actions and faults.
-    #[serde(default)]
+    /// The timed actions and faults. Each repetition of a step is an entry of its own.
+    #[serde(default, deserialize_with = "deserialize_steps")]
     pub steps: Vec<Step>,
     /// The expectations to check.
     #[serde(default)]
@@ -259,19 +260,6 @@ impl<'de> Deserialize<'de> for Scalar {
         }
         deserializer.deserialize_any(ScalarVisitor)
     }
-}
-
-/// An action scheduled at a given time.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Step {
-    /// The time since the start of the run.
-    pub at: Spanned<Duration>,
-    /// The action to perform.
-    #[serde(rename = "do")]
-    pub action: Spanned<Action>,
-    /// A human-readable description.
-    #[serde(default)]
-    pub note: String,
 }
 
 /// A named point in time.

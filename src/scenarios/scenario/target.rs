@@ -41,6 +41,10 @@ pub enum FaultTarget {
     Proxy(Spanned<String>),
     /// The leader at the time of the step: `leader(etcd)`.
     Leader(Election),
+    /// The first running voter or replica that does not lead at the time of the step: `follower(etcd)`.
+    Follower(Election),
+    /// The add-on that serves CPU and memory usage: `metrics_server`.
+    MetricsServer,
     /// The machine that runs the object's first pod (by name) when the step runs:
     /// `host_of("deployment/database")`.
     HostOf(Spanned<ObjectRef>),
@@ -64,6 +68,8 @@ impl FaultTarget {
             FaultTarget::Runtime(_)
             | FaultTarget::Proxy(_)
             | FaultTarget::Leader(_)
+            | FaultTarget::Follower(_)
+            | FaultTarget::MetricsServer
             | FaultTarget::HostOf(_) => None,
         }
     }
@@ -93,6 +99,8 @@ impl FaultTarget {
             FaultTarget::Runtime(name) => ClusterPart::Runtime(name.value.as_str().into()),
             FaultTarget::Proxy(name) => ClusterPart::Proxy(name.value.as_str().into()),
             FaultTarget::Leader(election) => ClusterPart::Leader(*election),
+            FaultTarget::Follower(election) => ClusterPart::Follower(*election),
+            FaultTarget::MetricsServer => ClusterPart::MetricsServer,
             FaultTarget::HostOf(object) => ClusterPart::HostOf(object.to_string().into()),
         }
     }

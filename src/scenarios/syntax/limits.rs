@@ -37,6 +37,8 @@ limits! {
     RON_TOKENS: usize = 8_000_000;
     /// The maximum number of repetitions in the `again` fields of a scenario or a journal.
     REPEATED_REQUESTS: u64 = 1_000_000;
+    /// The maximum sum of the `times` fields of a scenario's steps.
+    REPEATED_STEPS: u64 = 10_000;
     /// The maximum nesting depth of a container's shell script. Code that is nested more deeply is not
     /// interpreted.
     SHELL_DEPTH: u32 = crate::images::commands::limits::MAX_SYNTAX_DEPTH;

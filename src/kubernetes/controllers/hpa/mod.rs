@@ -63,7 +63,8 @@ use stabilization::Recommendation;
 
 const NO_METRICS_SERVER: &str = "unable to fetch metrics from resource metrics API: the server could not \
                          find the requested resource (get pods.metrics.k8s.io)";
-const METRICS_TIMEOUT: &str = "unable to fetch metrics from resource metrics API: the server is \
+/// Source: kubernetes/kubernetes:pkg/controller/podautoscaler/metrics/client.go `GetResourceMetric`, which wraps the 503.
+const METRICS_UNAVAILABLE: &str = "unable to fetch metrics from resource metrics API: the server is \
                          currently unable to handle the request (get pods.metrics.k8s.io)";
 
 #[derive(Clone, Debug, Default)]
@@ -349,7 +350,7 @@ impl HorizontalPodAutoscalerController {
                 self.waiting.remove(&id);
                 // The query timed out after a whole sync period, so a new sync begins now.
                 state.sync_start = view.now;
-                ControlFlow::Continue(Err(METRICS_TIMEOUT))
+                ControlFlow::Continue(Err(METRICS_UNAVAILABLE))
             }
             MetricsQueryState::Completed(usage) => {
                 ControlFlow::Continue(usage.ok_or(NO_METRICS_SERVER))

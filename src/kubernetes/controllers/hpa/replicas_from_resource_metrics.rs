@@ -167,6 +167,9 @@ impl<'a> ResourceMetricSource<'a> {
         let usage = target
             .usage
             .map_err(|message| replica_calculator::no_metrics_error(resource, message))?;
+        if usage.is_server_down {
+            return Err(replica_calculator::no_metrics_error(resource, super::METRICS_UNAVAILABLE));
+        }
         let mut metrics = PodMetricMap::new();
         for measured in usage.samples.iter() {
             let sample = &measured.sample;

@@ -56,6 +56,8 @@ pub struct MetricsResponse {
     pub id: u64,
     /// The samples for the requested pods, in query order. Pods without a sample are omitted.
     pub samples: Arc<[TimestampedSample]>,
+    /// Whether the resource metrics API answered 503, so that there are no samples.
+    pub is_server_down: bool,
     /// Custom and external metrics by name, in milli-units.
     pub served: Arc<OrderedMap<Str, i64>>,
 }

@@ -85,7 +85,7 @@ super::codes! {
     }
     NOT_A_MEMBER = "P0530" {
         "{target} bir etcd üyesi değil", "{target} is not a member of etcd";
-        help: "`etcd(1)` ya da `leader(etcd)` yazın", "write `etcd(1)` or `leader(etcd)`";
+        help: "`etcd(1)`, `leader(etcd)` ya da `follower(etcd)` yazın", "write `etcd(1)`, `leader(etcd)` or `follower(etcd)`";
         page: "`lose_disk` bir etcd üyesinin veri dizinini yok eder: üyenin tuttuğu bütün veri kaybolur. Hedef \
                yazılmazsa bütün üyeler dizinlerini kaybeder.",
               "`lose_disk` destroys the data directory of an etcd member, and with it the member's copy of \
@@ -221,6 +221,51 @@ super::codes! {
               "Nodes register with the API server in the first seconds, and the scenario's manifests are applied \
                at 5 s. A `kubectl` command before that is answered \"not found\", as in a real cluster; whether \
                that happens depends on the random seed.";
+    }
+    BAD_REPETITION = "P0527" {
+        "yinelenen bir adımda hem `every` hem `times` bulunmalı, ikisi de sıfırdan büyük olmalı",
+        "a repeated step needs both `every` and `times`, and neither may be zero";
+        help: "örnek: `(at: \"1m\", every: \"2m\", times: 3, do: …)`", "example: `(at: \"1m\", every: \"2m\", times: 3, do: …)`";
+        page: "`times`, adımın ilk sefer dâhil kaç kez çalışacağını, `every` ise iki sefer arasındaki süreyi belirtir.",
+              "`times` is how often the step runs, including the first time, and `every` is the time from one run to the next.";
+    }
+    TOO_MANY_REPETITIONS = "P0528" {
+        "bir senaryodaki `times` değerlerinin toplamı en çok {most} olabilir", "the `times` of a scenario may add up to at most {most}";
+        help: "`times` değerini küçültün; sürekli yük için `traffic` ya da `etcd_load` kullanın",
+              "lower `times`; for a steady load, use `traffic` or `etcd_load`";
+        page: "Her yineleme ayrı bir adımdır. Sınır, bir yazım hatası yüzünden belleğin dolmasını önler.",
+              "Each repetition is a step of its own. The limit keeps a typo from filling the memory.";
+    }
+    TOO_MANY_REPEATED_OBJECTS = "P0529" {
+        "yinelenen adımlar toplam en çok {most} nesne uygulayabilir", "repeated steps may apply at most {most} objects in all";
+        help: "`times` değerini ya da bildirimi küçültün", "lower `times`, or use a smaller manifest";
+        page: "Her yineleme, bildirimin ayrı bir kopyasını tutar. Sınır, bir yazım hatası yüzünden belleğin dolmasını önler.",
+              "Each repetition holds its own copy of the manifest. The limit keeps a typo from filling the memory.";
+    }
+    NO_METRICS_SERVER = "P0532" {
+        "bu kümede `metrics_server` eklentisi açık değil", "this cluster does not have the add-on `metrics_server`";
+        help: "`cluster.addons` listesine `metrics_server` ekleyin", "add `metrics_server` to the list `cluster.addons`";
+        page: "Ölçüm sunucusu varsayılan olarak açıktır, ama yazılan bir `addons` listesi varsayılan listenin yerini alır.",
+              "The metrics server is enabled by default, but a list in `addons` replaces the default one.";
+    }
+    NO_COMPARISON = "P0533" {
+        "`field` içinde ya `is` ya da sınır (`at_least`, `at_most`) bulunmalı; ikisi birlikte yazılamaz",
+        "`field` needs either `is` or bounds (`at_least`, `at_most`), and not both";
+        help: "örnek: `field(\"deployment/web\", \"spec.replicas\", at_least: 3)`", "example: `field(\"deployment/web\", \"spec.replicas\", at_least: 3)`";
+        page: "`is` alanı tek bir değerle karşılaştırır. `at_least` ve `at_most` ise bir sayıya ya da miktara sınır koyar.",
+              "`is` compares the field with one value. `at_least` and `at_most` are bounds on a number or a quantity.";
+    }
+    BOUND_IS_NO_NUMBER = "P0534" {
+        "`{value}` bir sayı ya da miktar değil", "`{value}` is neither a number nor a quantity";
+        help: "örnekler: `3`, `0.5`, `\"500m\"`, `\"1Gi\"`; yüzdeleri `%` olmadan yazın", "examples: `3`, `0.5`, `\"500m\"`, `\"1Gi\"`; write a percentage without `%`";
+        page: "`field` içindeki `at_least` ve `at_most`, Kubernetes'teki miktarlar gibi yazılır.",
+              "In `field`, `at_least` and `at_most` are written like the quantities of Kubernetes.";
+    }
+    FIELD_IS_NO_NUMBER = "P0535" {
+        "`{path}` alanı sayı ya da miktar tutmaz, bu yüzden ona sınır konamaz", "`{path}` holds neither a number nor a quantity, so it can have no bounds";
+        help: "`is` ile karşılaştırın ya da yolu sayısal bir alana kadar uzatın", "compare it with `is`, or extend the path to a numeric field";
+        page: "`field`, alanın türünü Kubernetes'in şemasından alır. Etiketler ve ConfigMap değerleri, yalnızca rakam içerseler de metindir.",
+              "`field` takes the field's type from the schema of Kubernetes. Labels and the values of a ConfigMap are text, even if they have only digits.";
     }
     NO_KUBERNETES = "P0524" {
         "bu makinelerde bunu işleyecek bir Kubernetes yok", "there is no Kubernetes on these machines to handle this";

@@ -26,8 +26,8 @@ super::codes! {
     IMPOSSIBLE_FIELD_VALUE = "P0593" {
         "`{path}` alanı hiçbir zaman `{value}` olamaz; alabileceği değerler: {values}",
         "`{path}` can never be `{value}`, because it holds {values}";
-        help: "`field` tek bir değerle eşitliğe bakar; sayıya sınır koymak için `pods`, `endpoints` ya da `ready` kullanın",
-              "`field` tests for equality with one value; for a bound on a number, use `pods`, `endpoints` or `ready`";
+        help: "`is` tek bir değerle eşitliğe bakar; sayıya sınır koymak için `at_least` ya da `at_most` kullanın",
+              "`is` tests for equality with one value; for a bound on a number, use `at_least` or `at_most`";
         page: "`field`, alanın türünü Kubernetes'in şemasından alır. Alanın alamayacağı bir değerle karşılaştırma her zaman \
                yanlıştır; böyle bir beklenti belirsiz sayılır.",
               "`field` takes the field's type from the schema of Kubernetes. A comparison with a value that the field cannot \

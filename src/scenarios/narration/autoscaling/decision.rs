@@ -8,7 +8,7 @@ use crate::observe::{FactId, FactKind, ObjectChange, Observation};
 use crate::runner::Run;
 use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::hpa_report::{
-    HpaOutcome, HpaReport, ProposalHold, ReplicaLimit, ReplicaRecommendation,
+    HpaOutcome, HpaReport, MetricSource, ProposalHold, ReplicaLimit, ReplicaRecommendation,
 };
 
 use super::formula::ValueUnit;
@@ -136,6 +136,14 @@ impl ScalingDecision {
         } else {
             recommendation.current_recommended_at
         }
+    }
+
+    /// Whether the controller could not calculate a CPU or memory metric.
+    pub(crate) fn lacks_resource_metric(&self) -> bool {
+        self.report.metrics.iter().any(|metric| {
+            metric.definition.source == MetricSource::Resource
+                && matches!(metric.result, Some(Err(_)))
+        })
     }
 
     fn main_limit(&self) -> Option<ScalingLimit> {

@@ -8,7 +8,9 @@ use crate::runner::{
     CommandFailure, ExpectationOutcome, HostFailure, PastFailure, Run, RunReport, VerdictCause,
 };
 use crate::scenario::expect::Expectation;
+use crate::scenario::expect::predicate::{LeaderPredicate, Predicate};
 use crate::scenario::expect::requests::Requests;
+use crate::scenario::target::Election;
 use crate::simulation_texts::Lang;
 use crate::verdict::{describe_cause, failures_to_diagnose};
 use crate::wire::Note;
@@ -142,6 +144,9 @@ pub(super) fn failed_subject(
             let expectation = &run.plan().expect.get(*number)?.value;
             let expectation =
                 crate::runner::narrow_to_deciding_part(expectation, &failure.observed);
+            if let Some(election) = election_of(&expectation) {
+                return Some((failure.at, Subject::Group(election.into())));
+            }
             let named = expectations::object_of(&expectation).map(|target| {
                 let key = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
                 // For an Endpoints object, diagnose the Service of the same name, which determines its
@@ -187,6 +192,22 @@ pub(super) fn failed_subject(
         _ => return None,
     };
     Some((run.now(), subject))
+}
+
+/// The group whose elections an expectation counts, or of which it names the leader.
+fn election_of(expectation: &Expectation) -> Option<Election> {
+    let predicate = match expectation {
+        Expectation::Elections(spec) => return Some(spec.of),
+        Expectation::Always(spec) | Expectation::Never(spec) => &spec.that,
+        Expectation::Eventually(spec) | Expectation::Settles(spec) => &spec.that,
+        Expectation::Before(_)
+        | Expectation::Count(_)
+        | Expectation::Guarantee(_)
+        | Expectation::Requests(_)
+        | Expectation::Upkeep(_) => return None,
+    };
+    let Predicate::Leader(LeaderPredicate { of, is: Some(_) }) = predicate else { return None };
+    Some(*of)
 }
 
 /// The facts of the requests that a client, or any client, lost in a period.

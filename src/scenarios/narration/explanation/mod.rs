@@ -82,6 +82,9 @@ impl Subject {
             "controller-manager" | "controllers" | "denetleyici-yoneticisi" => {
                 Some(Subject::Group(ElectionGroup::Controllers))
             }
+            "metrics-server" | "olcum-sunucusu" => {
+                run.sim().world().metrics_server_slot().map(Subject::Process)
+            }
             "apiserver" | "api-server" | "api-sunucusu" => Some(Subject::ApiServers),
             _ => None,
         };

@@ -6,7 +6,6 @@ use crate::api::{Object, Str};
 use crate::kernel::SimTime;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
-use crate::observed_value::ObservedValue;
 use crate::predicate_evaluation::incremental_counts::MatchCount;
 use crate::predicate_evaluation::past_matches::{evaluate_audit_event, evaluate_within};
 use crate::predicate_evaluation::{
@@ -17,6 +16,7 @@ use crate::scenario::expect::predicate::Predicate;
 
 use super::partial_match::FittingMatches;
 use super::predicate_dependencies::pattern_of;
+use super::samples::is_sample;
 
 #[derive(Clone, Debug)]
 pub(super) struct CachedPredicate {
@@ -35,8 +35,9 @@ pub(super) struct CachedLeaf {
     fitting: Option<Box<FittingMatches>>,
     /// If set, a predicate about the past ignores the matches from before this time.
     since: Option<SimTime>,
-    /// Whether a `data` predicate has had a ready pod to read since the window opened.
-    pub(super) has_read_a_pod: bool,
+    /// Whether, since the window opened, a `data` predicate has had a ready pod to read, or a bounded `field` a
+    /// number.
+    pub(super) has_sample: bool,
 }
 
 impl CachedPredicate {
@@ -52,7 +53,7 @@ impl CachedPredicate {
                 tally: None,
                 fitting: None,
                 since: None,
-                has_read_a_pod: false,
+                has_sample: false,
             });
             Evaluation::default()
         });
@@ -96,7 +97,7 @@ impl CachedPredicate {
     /// Forgets what was evaluated before the window.
     pub(super) fn open(&mut self) {
         self.invalidate();
-        self.leaves.iter_mut().for_each(|leaf| leaf.has_read_a_pod = false);
+        self.leaves.iter_mut().for_each(|leaf| leaf.has_sample = false);
     }
 
     /// Makes the predicates about the past ignore the matches from before `start`.
@@ -126,7 +127,7 @@ impl CachedLeaf {
         let result = counted
             .or_else(|| evaluate_within(&self.predicate, (self.since?, SimTime::MAX), observation))
             .unwrap_or_else(|| evaluate_predicate(&self.predicate, observation));
-        self.has_read_a_pod |= result.observed != ObservedValue::NoReadyPod;
+        self.has_sample = self.has_sample || is_sample(&self.predicate, &result.observed);
         self.result.insert(result).clone()
     }
 

@@ -15,6 +15,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 use super::cached_predicate::CachedPredicate;
+use super::elections_expectation::{check_elections, first_surplus_election};
 use super::provisional_result::{PendingUpdates, ProvisionalResult};
 use super::requests_expectation::RequestCounters;
 use super::{ExpectationFailure, ExpectationOutcome, SlowRequests};
@@ -65,6 +66,7 @@ impl ExpectationState {
             }
             Expectation::Before(spec) => (SimTime::MAX, vec![&spec.first, &spec.then]),
             Expectation::Count(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
+            Expectation::Elections(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
             Expectation::Requests(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
             Expectation::Guarantee(_) => (SimTime::MAX, Vec::new()),
             Expectation::Upkeep(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
@@ -104,9 +106,10 @@ impl ExpectationState {
                 Expectation::Always(_) | Expectation::Never(_) | Expectation::Upkeep(_) => {
                     Some(end.max(opens))
                 }
-                Expectation::Eventually(_) | Expectation::Requests(_) | Expectation::Count(_) => {
-                    Some(after(end))
-                }
+                Expectation::Eventually(_)
+                | Expectation::Requests(_)
+                | Expectation::Count(_)
+                | Expectation::Elections(_) => Some(after(end)),
                 // `settles` must keep holding until the run ends.
                 Expectation::Settles(_) | Expectation::Before(_) | Expectation::Guarantee(_) => {
                     None
@@ -170,6 +173,9 @@ impl ExpectationState {
             _ if !self.is_open => false,
             Expectation::Settles(_) => now > self.end && self.outcome(now, observation).is_broken(),
             Expectation::Requests(spec) => self.counters.has_lost_too_many(spec),
+            Expectation::Elections(spec) => {
+                first_surplus_election(spec, self.start..=now, observation).is_some()
+            }
             // A `count` failure has `about` set only if there are too many Events, as opposed to too few.
             // That failure is final, because the count cannot decrease.
             Expectation::Count(_) => matches!(
@@ -265,6 +271,7 @@ impl ExpectationState {
                 }
             }
             Expectation::Count(_)
+            | Expectation::Elections(_)
             | Expectation::Guarantee(_)
             | Expectation::Requests(_)
             | Expectation::Upkeep(_) => {}
@@ -296,6 +303,7 @@ impl ExpectationState {
                 }
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
+            Expectation::Elections(spec) => check_elections(spec, self.start..=at, observation),
             Expectation::Requests(spec) => match self.counters.find_violation(spec) {
                 Some(requests) => {
                     ExpectationOutcome::violated(at, ObservedValue::Requests(Box::new(requests)))

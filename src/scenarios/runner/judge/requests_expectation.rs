@@ -41,11 +41,23 @@ struct ClientLatency {
     /// The requests that took longer than `p99_at_most` or timed out.
     too_slow: u64,
     timed_out: u64,
+    /// The requests that took at least `p99_at_least`, including those that timed out after so long.
+    slow_enough: u64,
+    /// The longest latency below `p99_at_least`.
+    longest_below_min: Span,
 }
 
 impl ClientLatency {
     fn reaches_p99(&self, slowest: u64) -> bool {
         slowest * 100 > self.histogram.count()
+    }
+
+    /// The 99th percentile, if it is below `p99_at_least`. It is never rounded up to that bound.
+    fn p99_below_min(&self) -> Option<Span> {
+        if self.reaches_p99(self.slow_enough) {
+            return None;
+        }
+        Some(self.histogram.percentile(99)?.min(self.longest_below_min))
     }
 }
 
@@ -83,8 +95,12 @@ impl RequestCounters {
         let mut others = spec.clone();
         let pods = others.pods_at_most.take_if(|max| *max > 0).map(|_| "pods_at_most");
         let near = others.near_at_least.take().map(|_| "near_at_least");
-        let latency = others.p99_at_most.take_if(|_| self.latencies.is_empty());
-        let bound = pods.or(near).or(latency.map(|_| "p99_at_most"))?;
+        let mut latency = None;
+        if self.latencies.is_empty() && spec.bounds_latency() {
+            (others.p99_at_most, others.p99_at_least) = (None, None);
+            latency = Some(spec.latency_bound_name());
+        }
+        let bound = pods.or(near).or(latency)?;
         self.find_violation(&others).is_none().then_some(MissingSample::Answer(bound))
     }
 
@@ -102,19 +118,24 @@ impl RequestCounters {
             self.pods.extend(request.pod.clone());
         }
         // Do not record a latency for a refused request, because it would make the percentile look better.
-        if !request.is_lost || request.timed_out && spec.p99_at_most.is_some() {
+        if !request.is_lost || request.timed_out && spec.bounds_latency() {
             let latency = self.latencies.entry(request.client.clone()).or_default();
             let took = request.ended.since(request.sent);
             latency.histogram.add(took);
             latency.timed_out += u64::from(request.timed_out);
             latency.too_slow +=
                 u64::from(request.timed_out || spec.p99_at_most.is_some_and(|max| took > max.0));
+            match spec.p99_at_least {
+                Some(min) if took >= min.0 => latency.slow_enough += 1,
+                Some(_) => latency.longest_below_min = latency.longest_below_min.max(took),
+                None => {}
+            }
             if let Some(bound) = spec.p99_at_most
                 && !request.timed_out
             {
                 self.cpu_delays.record(request, bound.0);
             }
-        } else if spec.p99_at_most.is_some() {
+        } else if spec.bounds_latency() {
             *self.unmeasured.entry(request.client.clone()).or_default() += 1;
         }
     }
@@ -158,6 +179,10 @@ impl RequestCounters {
         let share = share_of(served, served + lost);
         let is_fast = !self.latencies.is_empty()
             && self.latencies.values().all(|client| !client.reaches_p99(client.too_slow));
+        let meets_max = spec.p99_at_most.is_none() || is_fast;
+        let too_fast = spec.p99_at_least.and_then(|_| self.fastest_client_below_min());
+        let meets_min =
+            spec.p99_at_least.is_none() || !self.latencies.is_empty() && too_fast.is_none();
         let holds = !self.has_lost_too_many(spec)
             && spec.lost_at_least.is_none_or(|min| lost >= min)
             && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
@@ -166,14 +191,17 @@ impl RequestCounters {
             && spec
                 .near_at_least
                 .is_none_or(|min| share_of(near, served) >= Some(u64::from(min.0)))
-            && (spec.p99_at_most.is_none() || is_fast);
+            && meets_max
+            && meets_min;
         if holds {
             return None;
         }
-        Some(ObservedRequests {
+
+        let mut observed = ObservedRequests {
             served,
             lost,
             p99: self.p99(spec.p99_at_most.filter(|_| is_fast).map(|max| max.0)),
+            is_too_fast: false,
             is_p99_timeout: self
                 .latencies
                 .values()
@@ -181,6 +209,17 @@ impl RequestCounters {
             pods: spec.pods_at_most.or(spec.pods_at_least).map(|_| pods),
             node_local: spec.near_at_least.map(|_| near),
             at_end: self.at_end.filter(|(_, lost_by_the_end)| *lost_by_the_end < lost),
-        })
+        };
+        if meets_max && let Some(client) = too_fast {
+            observed.p99 = client.p99_below_min();
+            observed.is_p99_timeout = client.reaches_p99(client.timed_out);
+            observed.is_too_fast = !observed.is_p99_timeout;
+        }
+        Some(observed)
+    }
+
+    fn fastest_client_below_min(&self) -> Option<&ClientLatency> {
+        let below = self.latencies.values().filter(|client| client.p99_below_min().is_some());
+        below.min_by_key(|client| client.p99_below_min())
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the predicate that had no sample to examine when an expectation was decided.
 //!
-//! Without a sample, `holds` and `linearizable` are true, and `etcd(serving)` and `data` are false, whatever the
-//! cluster does.
+//! Without a sample, `holds` and `linearizable` are true, and `etcd(serving)`, `data` and a bounded `field` are
+//! false, whatever the cluster does.
 
 use std::sync::Arc;
 
@@ -9,7 +9,8 @@ use crate::kernel::SimTime;
 use crate::observe::{LoadSamples, Observation};
 use crate::observed_value::ObservedValue;
 use crate::predicate_evaluation::{evaluate_predicate, holds_with_leaves, signed_leaves};
-use crate::scenario::expect::predicate::{EtcdState, Predicate};
+use crate::scenario::expect::field_type::parse_amount;
+use crate::scenario::expect::predicate::{EtcdState, FieldPredicate, Predicate};
 use crate::wire::etcd_properties::Property;
 
 use super::cached_predicate::{CachedLeaf, CachedPredicate};
@@ -27,6 +28,17 @@ pub(crate) enum MissingSample {
 
 pub(super) fn load_samples(observation: &Observation) -> LoadSamples {
     observation.etcd_checks().map(|checks| checks.samples()).unwrap_or_default()
+}
+
+/// Whether a `data` predicate has read a pod, or a bounded `field` a number.
+pub(super) fn is_sample(predicate: &Predicate, observed: &ObservedValue) -> bool {
+    let Predicate::Field(FieldPredicate { is: None, .. }) = predicate else {
+        return *observed != ObservedValue::NoReadyPod;
+    };
+    if let ObservedValue::OfObject(_, value) = observed {
+        return is_sample(predicate, value);
+    }
+    matches!(observed, ObservedValue::Field { value, .. } if parse_amount(value).is_some())
 }
 
 /// The inputs of the search for a predicate without a sample.
@@ -51,9 +63,11 @@ impl SampleCheck<'_> {
                 && !evaluate_predicate(predicate, self.observation).holds
         } else if let Predicate::Linearizable(_) = predicate {
             evaluate_predicate(predicate, self.observation).observed == ObservedValue::NotSeen
-        } else if let Predicate::Data(_) = predicate {
-            // `data` also claims that a pod is ready, so it rightly fails without one.
-            !self.is_broken && !leaf.has_read_a_pod
+        } else if let Predicate::Data(_) | Predicate::Field(FieldPredicate { is: None, .. }) =
+            predicate
+        {
+            // These also claim that a pod is ready or that the field is set, so they rightly fail otherwise.
+            !self.is_broken && !leaf.has_sample
         } else {
             false
         }

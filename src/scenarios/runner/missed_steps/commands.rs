@@ -298,6 +298,7 @@ fn predicates_of(expectation: &Expectation) -> Vec<&Predicate> {
         Expectation::Before(spec) => vec![&spec.first, &spec.then],
         Expectation::Never(_)
         | Expectation::Count(_)
+        | Expectation::Elections(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => Vec::new(),

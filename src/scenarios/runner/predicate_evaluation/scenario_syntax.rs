@@ -4,8 +4,9 @@ use std::fmt::{Debug, Display};
 
 use crate::kernel::Span;
 use crate::scenario::expect::event_filter::EventFilter;
-use crate::scenario::expect::predicate::{AccessCheck, PodsPredicate, Predicate, Replicas, WhoCan};
-use crate::scenario::target::Election;
+use crate::scenario::expect::predicate::{
+    AccessCheck, FieldPredicate, PodsPredicate, Predicate, Replicas, WhoCan,
+};
 use crate::simulation_texts::escaping::quote_ron_string;
 
 /// A keyword with its arguments, such as `ready("deployment/web", replicas: 3)`.
@@ -93,15 +94,15 @@ pub(crate) fn write_predicate(predicate: &Predicate) -> String {
             let bounds = [spec.at_least, spec.at_most, spec.exactly];
             Call::new("endpoints").text(&spec.service).bounds(bounds)
         }
-        Predicate::Leader(election) => Call::new("leader").positional(group(*election).to_owned()),
+        Predicate::Leader(spec) => Call::new("leader")
+            .positional(spec.of.keyword().to_owned())
+            .named("is", spec.is.as_ref()),
         Predicate::Tainted(spec) => {
             Call::new("tainted").text(&spec.node).text(&spec.key).constant("effect", spec.effect)
         }
         Predicate::Cordoned(node) => Call::new("cordoned").text(node),
         Predicate::Event(filter) => event(filter),
-        Predicate::Field(spec) => {
-            Call::new("field").text(&spec.of).text(&spec.path).text(&spec.is.0)
-        }
+        Predicate::Field(spec) => field(spec),
         Predicate::Can(spec) => can(spec),
         Predicate::WhoCan(spec) => who_can(spec),
         Predicate::Data(spec) => Call::new("data")
@@ -143,12 +144,13 @@ fn pods(spec: &PodsPredicate) -> Call {
         .bounds([spec.at_least, spec.at_most, spec.exactly])
 }
 
-fn group(election: Election) -> &'static str {
-    match election {
-        Election::Etcd => "etcd",
-        Election::Scheduler => "scheduler",
-        Election::ControllerManager => "controller_manager",
+fn field(spec: &FieldPredicate) -> Call {
+    let call = Call::new("field").text(&spec.of).text(&spec.path);
+    if let Some(expected) = &spec.is {
+        return call.text(&expected.0);
     }
+    call.named_text("at_least", spec.at_least.as_ref().map(|min| &min.value.0))
+        .named_text("at_most", spec.at_most.as_ref().map(|max| &max.value.0))
 }
 
 fn event(filter: &EventFilter) -> Call {
@@ -190,6 +192,7 @@ mod tests {
             tainted("n1", "example.com/key", effect: NoExecute)
             event(reason: "Failed", about: "pod/a", kind: Warning, contains: "image \"a\\b\"\n")
             field("pod/a", "metadata.labels['a.b/c']", "çay")
+            all([leader(etcd, is: 2), field("pod/a", "spec.priority", at_least: "1", at_most: "2k")])
             can("ayse", "get", "pods", namespace: "", groups: ["dev"], name: "a")
             who_can("get", "pods", namespace: "shop", are: ["user/ayse", "group/dev"])
             data("pod/a", "/tmp/a", is: "1", container: "main")

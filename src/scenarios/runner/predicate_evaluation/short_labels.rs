@@ -22,7 +22,7 @@ pub(crate) fn predicate_label(predicate: &Predicate) -> Option<OperandLabel> {
         }
         Predicate::Condition(spec) => ("condition", format!("{}, {}", spec.of.value, spec.kind)),
         Predicate::Endpoints(spec) => ("endpoints", spec.service.value.clone()),
-        Predicate::Leader(election) => ("leader", election.to_string()),
+        Predicate::Leader(spec) => ("leader", spec.of.to_string()),
         Predicate::Tainted(spec) => ("tainted", format!("{}, {}", spec.node.value, spec.key)),
         Predicate::Cordoned(node) => ("cordoned", node.value.clone()),
         Predicate::Event(filter) => ("event", event_label(filter)),

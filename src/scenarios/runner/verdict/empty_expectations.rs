@@ -108,6 +108,7 @@ fn leaves_of(expectation: &Expectation) -> Vec<(&Predicate, bool)> {
             [signed_leaves(&spec.first, true), signed_leaves(&spec.then, true)].concat()
         }
         Expectation::Count(_)
+        | Expectation::Elections(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => Vec::new(),
@@ -136,6 +137,7 @@ fn required_end(expectation: &Expectation) -> Option<&Spanned<Duration>> {
         Expectation::Always(spec) | Expectation::Never(spec) => spec.until.as_ref(),
         // With only a lower bound, the run may end early, because later Events cannot violate that bound.
         Expectation::Count(spec) => spec.at_most.or(spec.exactly).and(spec.until.as_ref()),
+        Expectation::Elections(spec) => spec.max_count().and(spec.until.as_ref()),
         Expectation::Guarantee(spec) => spec.until.as_ref(),
         Expectation::Requests(spec) => spec.until.as_ref(),
         Expectation::Upkeep(spec) => spec.until.as_ref(),
@@ -198,7 +200,7 @@ fn check_inputs(
             0 => check_latencies(number, spec, run),
             count => Some(messages::REQUESTS_WAITING.with(&[("count", &count)])),
         },
-        Expectation::Upkeep(_) => None,
+        Expectation::Elections(_) | Expectation::Upkeep(_) => None,
         Expectation::Guarantee(spec) => {
             let kind = missing_subject(spec.property()?, history)?;
             // Report this only if none of the plan's guarantees applied to any object, because a generated
@@ -220,7 +222,13 @@ fn check_latencies(number: usize, spec: &Requests, run: &Run) -> Option<Untested
         return None;
     }
     let (name, lost, total) = run.evaluator().unmeasured_client(number)?;
-    Some(messages::REQUESTS_LOST.with(&[("name", name), ("lost", &lost), ("total", &total)]))
+    let bound = spec.latency_bound_name();
+    Some(messages::REQUESTS_LOST.with(&[
+        ("name", name),
+        ("lost", &lost),
+        ("total", &total),
+        ("bound", &bound),
+    ]))
 }
 
 /// Returns the kind of object that a guarantee applies to, if the run had no object of that kind.

@@ -40,6 +40,7 @@ pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &ObservedVal
         Expectation::Eventually(spec) | Expectation::Settles(spec) => &mut spec.that,
         Expectation::Before(_)
         | Expectation::Count(_)
+        | Expectation::Elections(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => return narrowed,

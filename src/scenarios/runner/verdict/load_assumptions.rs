@@ -59,9 +59,9 @@ pub(super) fn slowed_scripts(run: &Run) -> Option<Assumption> {
 /// Names the images whose assumed CPU time for a request can decide the verdict: requests waited long for CPU, an
 /// autoscaler measured that CPU, or an expectation bounds the latency.
 pub(super) fn request_costs(run: &Run) -> Option<Assumption> {
-    let bounds_latency = run.plan().expect.iter().any(|expected| {
-        matches!(&expected.value, Expectation::Requests(spec) if spec.p99_at_most.is_some())
-    });
+    let bounds_latency = run.plan().expect.iter().any(
+        |expected| matches!(&expected.value, Expectation::Requests(spec) if spec.bounds_latency()),
+    );
     let mut costs: OrderedSet<(Str, Span)> = OrderedSet::new();
     for (workload, findings) in run.sim().world().program_findings() {
         for finding in findings {

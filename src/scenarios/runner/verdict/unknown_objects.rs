@@ -34,7 +34,10 @@ pub(super) fn find_in_expectation(
             let Events::Event(filter) = &spec.of;
             find(&Predicate::Event(filter.clone()))
         }
-        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => None,
+        Expectation::Elections(_)
+        | Expectation::Guarantee(_)
+        | Expectation::Requests(_)
+        | Expectation::Upkeep(_) => None,
     }
 }
 

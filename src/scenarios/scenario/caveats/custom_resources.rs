@@ -345,6 +345,7 @@ fn leaf_predicates(expectation: &Expectation) -> Vec<&Predicate> {
         Expectation::Eventually(check) | Expectation::Settles(check) => vec![&check.that],
         Expectation::Before(check) => vec![&check.first, &check.then],
         Expectation::Count(_)
+        | Expectation::Elections(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => Vec::new(),

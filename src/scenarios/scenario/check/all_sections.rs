@@ -1,6 +1,7 @@
 //! Checks each section of a scenario in turn.
 
 use super::name_inventory::{NODE_LIMIT, machine_names, scale_up_node_names};
+use super::repeated_steps::check_repetition;
 use super::without_kubernetes::check_manual_deployment;
 use super::{ScenarioChecker, check_contradictions, initial_node_count};
 use crate::cluster::KubernetesVersion;
@@ -12,7 +13,9 @@ use crate::manifest::Manifest;
 use crate::manifest::rules::{is_dns1123_subdomain, is_label_value, is_qualified_name};
 use crate::plan::APPLY_AT;
 use crate::scalar_types::Duration;
-use crate::schema::{Addon, Bookmark, Cluster, LANGUAGE_VERSION, NodeGroup, Scenario, Traffic};
+use crate::schema::{
+    Addon, Bookmark, Cluster, LANGUAGE_VERSION, NodeGroup, Scenario, Step, Traffic,
+};
 use crate::simulation_texts::diagnostics::{
     SecondaryLabel, api_validation, contradictions, unknown_names,
 };
@@ -35,13 +38,17 @@ pub(crate) fn check_scenario(
     check_unique_names(scenario.bookmarks.iter().map(|mark| &mark.name), "bookmarks", check);
     scenario.traffic.iter().for_each(|client| check_traffic(client, check));
     let mut budget = RepetitionBudget::default();
-    for step in &scenario.steps {
+    for repetitions in Step::by_entry(&scenario.steps) {
+        let Some(step) = repetitions.first() else { continue };
         check.current_span = step.action.span;
+        check_repetition(repetitions, check);
+
         let until = &scenario.until;
-        let repeated = check_repetitions(&step.action.value, &mut budget, check);
-        let last = Duration(TimeSpan::nanos(
-            step.at.value.0.as_nanos().saturating_add(repeated.as_nanos()),
-        ));
+        let mut last = step.at.value;
+        for Step { at, action, .. } in repetitions {
+            let again = check_repeated_request(&action.value, &mut budget, check).as_nanos();
+            last = Duration(TimeSpan::nanos(at.value.0.as_nanos().saturating_add(again)));
+        }
         if last > until.value {
             let location = check.location(until.span);
             let late = check
@@ -77,8 +84,8 @@ pub(crate) fn check_scenario(
     }
 }
 
-/// Returns the time from a step to its last repetition.
-fn check_repetitions(
+/// Returns the time from a request to the last one that its field `again` sends.
+fn check_repeated_request(
     action: &Action,
     budget: &mut RepetitionBudget,
     check: &mut ScenarioChecker<'_>,

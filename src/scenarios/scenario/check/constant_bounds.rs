@@ -28,6 +28,12 @@ impl ScenarioChecker<'_> {
         self.push_diagnostic(Diagnostic::warning(code, location).arg("bound", bound));
     }
 
+    /// Older bounds only get a warning for this, because stored scenarios must still load.
+    pub(crate) fn reject_bound_that_is_always_met(&mut self, bound: &str) {
+        let location = self.location(self.current_span);
+        self.push_diagnostic(Diagnostic::error(&ALWAYS_MET, location).arg("bound", bound));
+    }
+
     /// A bound that is always met is harmless beside one that is not, as in `at_least: 0, at_most: 3`.
     fn check_some_bound_can_fail(&mut self, bounds: impl IntoIterator<Item = Option<Bound>>) {
         let bounds: Vec<Bound> = bounds.into_iter().flatten().collect();
@@ -82,12 +88,21 @@ impl ScenarioChecker<'_> {
             lower_bound("availability_at_least", availability),
             lower_bound("near_at_least", spec.near_at_least.map(|ratio| u64::from(ratio.0))),
             other_bound(spec.lost_at_most.or(spec.pods_at_most).is_some()),
-            other_bound(spec.p99_at_most.is_some()),
+            other_bound(spec.bounds_latency()),
         ]);
         self.check_range("lost", spec.lost_at_least, spec.lost_at_most);
         self.check_range("pods", spec.pods_at_least, spec.pods_at_most);
         if spec.p99_at_most == Some(Duration::default()) {
             self.warn_of_bound(&NEVER_MET, "p99_at_most: \"0s\"".to_owned());
+        }
+        if spec.p99_at_least == Some(Duration::default()) {
+            self.reject_bound_that_is_always_met("p99_at_least: \"0s\"");
+        } else if let (Some(min), Some(max)) = (spec.p99_at_least, spec.p99_at_most)
+            && min > max
+        {
+            let error = Diagnostic::error(&NEVER_MET, self.location(self.current_span));
+            let bound = format!("p99_at_least: \"{min}\", p99_at_most: \"{max}\"");
+            self.push_diagnostic(error.arg("bound", bound));
         }
     }
 

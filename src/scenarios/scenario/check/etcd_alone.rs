@@ -5,7 +5,7 @@ use std::fmt::Display;
 use super::{NameInventory, ScenarioChecker};
 use crate::diagnostic::Diagnostic;
 use crate::expect::Expectation;
-use crate::expect::predicate::Predicate;
+use crate::expect::predicate::{LeaderPredicate, Predicate};
 use crate::manifest::Manifest;
 use crate::schema::{Cluster, Scenario};
 use crate::simulation_texts::diagnostics::etcd_alone as codes;
@@ -79,6 +79,10 @@ pub(super) fn check_etcd_only_sections(
         );
         if counts {
             check.report_needs_kubernetes(expectation.value.word(), expectation.span);
+        } else if let Expectation::Elections(spec) = &expectation.value
+            && spec.of != Election::Etcd
+        {
+            check.report_needs_kubernetes(spec.of.keyword(), expectation.span);
         }
     }
 }
@@ -103,6 +107,7 @@ impl ScenarioChecker<'_> {
             target.value,
             FaultTarget::Etcd(_)
                 | FaultTarget::Leader(Election::Etcd)
+                | FaultTarget::Follower(Election::Etcd)
                 | FaultTarget::Zone(_)
                 | FaultTarget::Outside
         );
@@ -117,7 +122,7 @@ impl ScenarioChecker<'_> {
     pub(crate) fn reject_kubernetes_predicate(&mut self, predicate: &Predicate) -> bool {
         let is_possible = matches!(
             predicate,
-            Predicate::Leader(Election::Etcd)
+            Predicate::Leader(LeaderPredicate { of: Election::Etcd, .. })
                 | Predicate::Answer(_)
                 | Predicate::Linearizable(_)
                 | Predicate::Holds(_)

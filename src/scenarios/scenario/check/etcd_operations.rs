@@ -74,7 +74,12 @@ impl ScenarioChecker<'_> {
 
     /// Checks that the target is an etcd member.
     pub fn is_a_member(&mut self, target: &Spanned<FaultTarget>) {
-        if !matches!(target.value, FaultTarget::Etcd(_) | FaultTarget::Leader(Election::Etcd)) {
+        if !matches!(
+            target.value,
+            FaultTarget::Etcd(_)
+                | FaultTarget::Leader(Election::Etcd)
+                | FaultTarget::Follower(Election::Etcd)
+        ) {
             let diagnostic =
                 Diagnostic::error(&contradictions::NOT_A_MEMBER, self.location(target.span));
             self.push_diagnostic(diagnostic.arg("target", target.value.to_string()));

@@ -33,6 +33,7 @@ impl NameInventory {
             control_planes: plan.control_planes,
             etcd: plan.etcd,
             external_etcd: plan.external_etcd,
+            has_metrics_server: now.cluster.metrics_server().is_some(),
             images: names.images.into_iter().chain(plan.images.keys().cloned()).collect(),
             traffic: now.plan.traffic.iter().map(|client| client.name.value.clone()).collect(),
             faults: names.faults,

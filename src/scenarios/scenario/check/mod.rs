@@ -17,6 +17,7 @@ mod numeric_limits;
 mod partition_sides;
 mod plausible_amounts;
 mod predicate_values;
+mod repeated_steps;
 mod unsatisfiable_predicates;
 mod webhooks;
 mod without_kubernetes;

@@ -29,6 +29,7 @@ pub(crate) struct NameInventory {
     pub(crate) etcd: u32,
     /// Whether each etcd member has a machine of its own.
     pub(crate) external_etcd: bool,
+    pub(crate) has_metrics_server: bool,
     /// Namespace and name of every object of the manifests, by kind.
     pub(crate) objects: OrderedMap<Kind, OrderedSet<(String, String)>>,
     /// Containers of each workload and pod.
@@ -188,6 +189,10 @@ impl NameInventory {
             control_planes: cluster.control_planes.value,
             etcd: cluster.etcd.value,
             external_etcd: cluster.external_etcd,
+            has_metrics_server: cluster
+                .addons
+                .iter()
+                .any(|addon| addon.value == Addon::MetricsServer),
             ..NameInventory::default()
         };
         let grows = cluster.addons.iter().any(|addon| addon.value == Addon::ClusterAutoscaler);

@@ -17,7 +17,7 @@ use crate::simulation_texts::diagnostics::{
 };
 use crate::source::Span;
 use crate::syntax_tree::spanned::Spanned;
-use crate::target::FaultTarget;
+use crate::target::{Election, FaultTarget};
 
 /// Pods and the workload kinds that own them.
 pub(super) const POD_OWNERS: &[Kind] = &[
@@ -87,6 +87,15 @@ impl ScenarioChecker<'_> {
         }
     }
 
+    /// Checks that a group has a member with this number.
+    pub(crate) fn check_candidate(&mut self, election: Election, number: &Spanned<u32>) {
+        let count = match election {
+            Election::Etcd => self.inventory.etcd,
+            Election::Scheduler | Election::ControllerManager => self.inventory.control_planes,
+        };
+        self.check_member_number(election.keyword(), number, count);
+    }
+
     /// Checks the target of a fault.
     pub fn target(&mut self, target: &Spanned<FaultTarget>) {
         if self.inventory.without_kubernetes && !target.value.is_of_machines() {
@@ -106,7 +115,17 @@ impl ScenarioChecker<'_> {
                 self.node(name);
             }
             FaultTarget::Zone(name) => self.zone(name),
-            FaultTarget::Outside | FaultTarget::Leader(_) => {}
+            FaultTarget::MetricsServer if !self.inventory.has_metrics_server => {
+                let location = self.location(target.span);
+                self.push_diagnostic(Diagnostic::error(
+                    &contradictions::NO_METRICS_SERVER,
+                    location,
+                ));
+            }
+            FaultTarget::Outside
+            | FaultTarget::Leader(_)
+            | FaultTarget::Follower(_)
+            | FaultTarget::MetricsServer => {}
             FaultTarget::ControlPlane(number) => {
                 self.check_member_number("control_plane", number, planes)
             }
@@ -137,6 +156,7 @@ impl ScenarioChecker<'_> {
                 | FaultTarget::Node(_)
                 | FaultTarget::ControlPlane(_)
                 | FaultTarget::Leader(_)
+                | FaultTarget::Follower(_)
                 | FaultTarget::HostOf(_)
         );
         if !has_disk {

@@ -29,6 +29,8 @@ impl ScenarioChecker<'_> {
             | FaultTarget::Outside
             | FaultTarget::ControlPlane(_)
             | FaultTarget::Leader(_)
+            | FaultTarget::Follower(_)
+            | FaultTarget::MetricsServer
             | FaultTarget::HostOf(_) => target.clone(),
         }
     }

@@ -53,7 +53,12 @@ static RANGES: [PlausibleRange; 12] = [
     row(Dimension::Time, "authorization_webhook", &["latency"], 0..=10 * MINUTE - 1),
     row(Dimension::Time, "slow_app", &["by"], 0..=10 * MINUTE - 1),
     row(Dimension::Time, "", &["latency", "jitter", "delay", "fsync"], 0..=MINUTE - 1),
-    row(Dimension::Time, "", &["request_cpu", "request_wait", "p99_at_most"], 0..=MINUTE - 1),
+    row(
+        Dimension::Time,
+        "",
+        &["request_cpu", "request_wait", "p99_at_most", "p99_at_least"],
+        0..=MINUTE - 1,
+    ),
     row(Dimension::Time, "traffic", &["timeout"], 0..=30 * MINUTE),
     row(Dimension::Time, "etcd_load", &["timeout"], 0..=30 * MINUTE),
     row(Dimension::Time, "images", &["pull", "start", "ready", "stop"], 0..=99 * MINUTE),

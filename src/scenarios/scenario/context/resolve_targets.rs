@@ -1,10 +1,10 @@
 //! Resolves a step's targets to processes, sites and objects when the step is executed.
 
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::cluster::{ActorRole, Cluster, ElectionGroup, OUTSIDE_ZONE};
+use crate::cluster::{ActorRole, Cluster, OUTSIDE_ZONE};
 use crate::kernel::{ActorState, Sim, SiteId, Slot};
 use crate::scalar_types::ObjectRef;
-use crate::target::{Election, FaultTarget};
+use crate::target::FaultTarget;
 
 /// Resolves a target to process slots. The result is empty if a dynamic target, such as a leader, does not
 /// currently exist.
@@ -58,8 +58,13 @@ pub(super) fn resolve_slots(sim: &Sim<Cluster>, target: &FaultTarget) -> Vec<Slo
         }
         FaultTarget::Leader(election) => {
             let alive = |slot| sim.state(slot) == ActorState::Running;
-            sim.world().leader(election_group(*election), alive).into_iter().collect()
+            sim.world().leader((*election).into(), alive).into_iter().collect()
         }
+        FaultTarget::Follower(election) => {
+            let alive = |slot| sim.state(slot) == ActorState::Running;
+            sim.world().follower((*election).into(), alive).into_iter().collect()
+        }
+        FaultTarget::MetricsServer => sim.world().metrics_server_slot().into_iter().collect(),
         FaultTarget::HostOf(object) => first_pod_node(sim, &object.value)
             .map(|name| on_machine(&name, |_| true))
             .unwrap_or_default(),
@@ -82,6 +87,8 @@ pub(super) fn resolve_sites(sim: &Sim<Cluster>, target: &FaultTarget) -> Vec<Sit
         | FaultTarget::Runtime(_)
         | FaultTarget::Proxy(_)
         | FaultTarget::Leader(_)
+        | FaultTarget::Follower(_)
+        | FaultTarget::MetricsServer
         | FaultTarget::HostOf(_)) => {
             let mut sites: Vec<SiteId> = resolve_slots(sim, other)
                 .into_iter()
@@ -105,14 +112,6 @@ pub(super) fn machine_names(sim: &Sim<Cluster>, slots: &[Slot]) -> Vec<crate::ap
     names.sort_unstable();
     names.dedup();
     names
-}
-
-fn election_group(election: Election) -> ElectionGroup {
-    match election {
-        Election::Etcd => ElectionGroup::Etcd,
-        Election::Scheduler => ElectionGroup::Scheduler,
-        Election::ControllerManager => ElectionGroup::Controllers,
-    }
 }
 
 fn first_pod_node(sim: &Sim<Cluster>, reference: &ObjectRef) -> Option<String> {

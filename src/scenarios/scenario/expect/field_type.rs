@@ -1,6 +1,7 @@
-//! Compares a field with the value in a `field` predicate, according to the field's type in the schema.
+//! Compares a field with the value or the bounds in a `field` predicate, according to the field's type in the schema.
 //!
-//! A field of a custom resource has no known type, and is compared as text.
+//! A field of a custom resource has no known type. It is compared with `is` as text, and with bounds if it reads as
+//! a quantity.
 
 use prova_apimachinery::field_docs::FIELD_ENUMS;
 use prova_apimachinery::schema::builtin_type_table::BuiltinType;
@@ -136,10 +137,62 @@ fn parse_json(text: &str) -> Option<Value> {
     serde_json::from_str(text).ok()
 }
 
+/// Reads a bound or the value of a bounded field. Every number is also a quantity.
+pub fn parse_amount(text: &str) -> Option<Quantity> {
+    // Kubernetes reads a bare suffix, such as `m`, as zero.
+    if !text.contains(|ch: char| ch.is_ascii_digit()) {
+        return None;
+    }
+    text.parse().ok()
+}
+
 impl FieldPredicate {
-    /// Whether the field of `object` has the expected value, and the value that it has.
+    /// Whether the field of `object` has the expected value or is within the bounds, and the value that it has.
     pub fn compare(&self, object: &Value) -> (bool, String) {
-        let (value, expected) = (self.path.value.find(object), self.is.0.as_str());
+        match &self.is {
+            Some(expected) => self.compare_with_value(object, &expected.0),
+            None => self.compare_with_bounds(object),
+        }
+    }
+
+    fn compare_with_bounds(&self, object: &Value) -> (bool, String) {
+        let value = self.path.value.find(object);
+        let mut text = plain_text(value);
+        if value.is_null()
+            && let Some(field) = FieldType::of(self)
+            && let Some(zero) = field.omitted_value(self.path.value.segments(), object)
+        {
+            text = plain_text(&zero);
+        }
+
+        let Some(actual) = parse_amount(&text) else { return (false, text) };
+        let [min, max] =
+            [&self.at_least, &self.at_most].map(|bound| parse_amount(&bound.as_ref()?.value.0));
+        (min.is_none_or(|min| actual >= min) && max.is_none_or(|max| actual <= max), text)
+    }
+
+    /// Whether the schema allows a number or a quantity in the field.
+    pub(crate) fn can_be_amount(&self) -> bool {
+        FieldType::of(self).is_none_or(|field| match field.shape {
+            BuiltinType::Int32
+            | BuiltinType::Int64
+            | BuiltinType::Number
+            | BuiltinType::Quantity
+            | BuiltinType::IntOrText
+            | BuiltinType::Any
+            | BuiltinType::Either(..) => true,
+            BuiltinType::Text
+            | BuiltinType::Bool
+            | BuiltinType::Bytes
+            | BuiltinType::Time(_)
+            | BuiltinType::List(_)
+            | BuiltinType::Map(_)
+            | BuiltinType::Struct(_) => false,
+        })
+    }
+
+    fn compare_with_value(&self, object: &Value, expected: &str) -> (bool, String) {
+        let value = self.path.value.find(object);
         let text = plain_text(value);
         if text == expected {
             return (true, text);
@@ -156,7 +209,7 @@ impl FieldPredicate {
 
     /// Returns what the field holds, if it can never have the expected value.
     pub fn find_impossible_value(&self) -> Option<ImpossibleValue> {
-        let expected = self.is.0.as_str();
+        let expected = self.is.as_ref()?.0.as_str();
         let field = FieldType::of(self).filter(|_| expected != ABSENT)?;
         let is_object = || parse_json(expected).is_some_and(|json| json.is_object());
         let mut constants = Vec::new();

@@ -5,6 +5,7 @@
 
 pub mod before;
 pub mod count;
+pub mod elections;
 pub mod event_filter;
 pub mod field_path;
 pub mod field_type;
@@ -79,6 +80,7 @@ expectations! {
     Always "always" (throughout::Throughout),
     Before "before" (before::Before),
     Count "count" (count::Count),
+    Elections "elections" (elections::Elections),
     Eventually "eventually" (sometime::Sometime),
     Guarantee "guarantee" (guarantee::Guarantee),
     Never "never" (throughout::Throughout),

@@ -36,14 +36,14 @@ pub enum Predicate {
     /// The number of a Service's ready endpoints is within bounds.
     Endpoints(EndpointsPredicate),
     /// There is exactly one leader, known to its peers or the API server.
-    Leader(Election),
+    Leader(LeaderPredicate),
     /// A node has a taint.
     Tainted(Tainted),
     /// A node is cordoned (`spec.unschedulable`).
     Cordoned(Spanned<String>),
     /// A matching Event has occurred.
     Event(EventFilter),
-    /// A field in the object's Kubernetes JSON representation has the expected value.
+    /// A field in the object's Kubernetes JSON representation has the expected value, or is within bounds.
     Field(FieldPredicate),
     /// A user is allowed to perform an action, as in `kubectl auth can-i`.
     Can(AccessCheck),
@@ -68,6 +68,17 @@ pub enum Predicate {
     Any(Vec<Predicate>),
     /// The inner predicate is false.
     Not(Box<Predicate>),
+}
+
+/// A group that must have a leader.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename = "Leader")]
+pub struct LeaderPredicate {
+    /// The group.
+    pub of: Election,
+    /// The number of the member that must lead. Default: any.
+    #[serde(default)]
+    pub is: Option<Spanned<u32>>,
 }
 
 /// A safety property of etcd.
@@ -230,7 +241,14 @@ pub struct FieldPredicate {
     /// `metadata.annotations['deployment.kubernetes.io/revision']`.
     pub path: Spanned<FieldPath>,
     /// The expected value, which is compared according to the field's type.
-    pub is: crate::schema::Scalar,
+    #[serde(default)]
+    pub is: Option<crate::schema::Scalar>,
+    /// The minimum of a number or a quantity, in place of `is`.
+    #[serde(default)]
+    pub at_least: Option<Spanned<crate::schema::Scalar>>,
+    /// The maximum of a number or a quantity, in place of `is`.
+    #[serde(default)]
+    pub at_most: Option<Spanned<crate::schema::Scalar>>,
 }
 
 /// Selects audit log entries. Unset fields match anything.
@@ -335,7 +353,12 @@ impl Predicate {
                     endpoints.exactly,
                 ]);
             }
-            Predicate::Leader(_) | Predicate::Answer(_) | Predicate::Linearizable(_) => {}
+            Predicate::Leader(leader) => {
+                if let Some(number) = &leader.is {
+                    check.check_candidate(leader.of, number);
+                }
+            }
+            Predicate::Answer(_) | Predicate::Linearizable(_) => {}
             Predicate::Holds(args) => {
                 args.property.iter().for_each(|name| check.check_etcd_property(name))
             }

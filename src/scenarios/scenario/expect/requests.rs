@@ -44,6 +44,22 @@ pub struct Requests {
     /// A human-readable description.
     #[serde(default)]
     pub note: String,
+    /// The minimum 99th percentile latency, to show that a fault has an effect. It comes last, because stored
+    /// scenarios may give the other arguments by position.
+    #[serde(default)]
+    pub p99_at_least: Option<Duration>,
+}
+
+impl Requests {
+    /// Whether the latency has a bound.
+    pub const fn bounds_latency(&self) -> bool {
+        self.p99_at_most.is_some() || self.p99_at_least.is_some()
+    }
+
+    /// The name of that bound, for messages.
+    pub const fn latency_bound_name(&self) -> &'static str {
+        if self.p99_at_most.is_some() { "p99_at_most" } else { "p99_at_least" }
+    }
 }
 
 impl ExpectationSpec for Requests {
@@ -52,7 +68,7 @@ impl ExpectationSpec for Requests {
             check.traffic(traffic);
         }
         let share = self.availability_at_least.map(|share| u64::from(share.0));
-        let time = self.p99_at_most.map(|time| time.0.as_nanos());
+        let time = self.p99_at_most.or(self.p99_at_least).map(|time| time.0.as_nanos());
         let pods = self.pods_at_least.or(self.pods_at_most);
         let near = self.near_at_least.map(|share| u64::from(share.0));
         check.bounds([self.lost_at_most, self.lost_at_least, share, time, pods, near]);

@@ -1,11 +1,13 @@
 //! Derives the metrics server's Deployment and APIService if the add-on is installed.
 //!
 //! Simplified: the process runs on a dedicated machine, so the Deployment has no ReplicaSet and no pod.
-//! Faults never affect that machine, so both objects are always available.
+//! Both objects are unavailable from the moment at which the process crashes or is paused, and a watch does not report
+//! that change.
 //! Source: kubernetes-sigs/metrics-server:manifests/base/{deployment,apiservice}.yaml.
 
 use prova_api::{Kind, Object, ObjectKey, Time};
 use prova_apiserver::etcd_keys;
+use prova_kernel::ActorState;
 use prova_wire::etcd::{Key, KeyValue};
 use serde_json::{Value, json};
 
@@ -40,7 +42,9 @@ fn has_objects(env: RestContext<'_>) -> bool {
 pub(super) fn derive(env: RestContext<'_>, kind: Kind, key: &Key) -> Option<KeyValue> {
     let name =
         object_key(kind).filter(|name| etcd_keys::key(kind, name) == *key && has_objects(env))?;
-    let mut json = if kind == Kind::Deployment { deployment(env) } else { api_service() };
+    let is_up = env.sim.state(env.sim.world().metrics_server_slot()?) == ActorState::Running;
+    let mut json =
+        if kind == Kind::Deployment { deployment(env, is_up) } else { api_service(is_up) };
     json["metadata"] = json!({
         "namespace": name.namespace, "name": name.name, "labels": {"k8s-app": NAME},
         "uid": super::stable_uid(key), "creationTimestamp": Time::default(),
@@ -51,15 +55,19 @@ pub(super) fn derive(env: RestContext<'_>, kind: Kind, key: &Key) -> Option<KeyV
     Some(super::key_value(key, object, 1))
 }
 
-fn available_condition((reason, message): (&str, &str)) -> Value {
+fn available_condition(is_up: bool, (reason, message): (&str, &str)) -> Value {
     json!({
-        "type": "Available", "status": "True",
+        "type": "Available", "status": if is_up { "True" } else { "False" },
         "reason": reason, "message": message, "lastTransitionTime": Time::default(),
     })
 }
 
-fn deployment(env: RestContext<'_>) -> Value {
-    let cause = ("MinimumReplicasAvailable", "Deployment has minimum availability.");
+fn deployment(env: RestContext<'_>, is_up: bool) -> Value {
+    let cause = if is_up {
+        ("MinimumReplicasAvailable", "Deployment has minimum availability.")
+    } else {
+        ("MinimumReplicasUnavailable", "Deployment does not have minimum availability.")
+    };
     let container = json!({
         "name": NAME, "image": "registry.k8s.io/metrics-server/metrics-server:v0.8.0",
         "args": setting_flags(env, NAME), "ports": [{"name": "https", "containerPort": 10250}],
@@ -71,20 +79,28 @@ fn deployment(env: RestContext<'_>) -> Value {
             "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}},
         },
         "status": {
-            "observedGeneration": 1, "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1,
-            "availableReplicas": 1,
-            "conditions": [available_condition(cause)],
+            "observedGeneration": 1, "replicas": 1, "updatedReplicas": 1, "readyReplicas": i32::from(is_up),
+            "availableReplicas": i32::from(is_up), "unavailableReplicas": i32::from(!is_up),
+            "conditions": [available_condition(is_up, cause)],
         },
     })
 }
 
-fn api_service() -> Value {
-    let cause = ("Passed", "all checks passed");
+/// Source: kubernetes/kube-aggregator, `AvailableConditionController.sync`.
+fn api_service(is_up: bool) -> Value {
+    let missing = format!(
+        "endpoints for service/{NAME} in {NAMESPACE:?} have no addresses with port name \"https\""
+    );
+    let cause = if is_up {
+        ("Passed", "all checks passed")
+    } else {
+        ("MissingEndpoints", missing.as_str())
+    };
     json!({
         "spec": {
             "group": GROUP, "version": VERSION, "groupPriorityMinimum": 100, "versionPriority": 100,
             "insecureSkipTLSVerify": true, "service": {"namespace": NAMESPACE, "name": NAME, "port": 443},
         },
-        "status": {"conditions": [available_condition(cause)]},
+        "status": {"conditions": [available_condition(is_up, cause)]},
     })
 }

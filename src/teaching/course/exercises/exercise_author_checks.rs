@@ -7,10 +7,8 @@ use crate::scenario::diagnostic::Severity;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Count;
 use crate::scenario::plan::PlannedStep;
-use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::Step;
 use crate::scenario::source::Sources;
-use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{LoadOutcome, ScenarioExtras, check_with_extras};
 use crate::simulation_texts::course::CourseMessage;
 use crate::simulation_texts::{Key as _, Lang};
@@ -229,10 +227,8 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
         commands
             .extend(scenario.0.steps.into_iter().filter(|step| step.at > incident.start_time()));
     }
-    let to_step = |step: PlannedStep| {
-        let at = Spanned::bare(Duration(step.at.since(SimTime::ZERO)));
-        Step { at, action: step.action, note: step.note }
-    };
+    let to_step =
+        |step: PlannedStep| Step::once(step.at.since(SimTime::ZERO), step.action, step.note);
     let origin = commands.last().map_or(SimTime::ZERO, |step| step.at);
     for trial in list_grading_runs(exercise, None) {
         // Load errors are reported by the solution check.
@@ -368,6 +364,7 @@ fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> O
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::scenario::syntax_tree::spanned::Spanned;
 
     fn load_exercise(id: &str) -> Exercise {
         exercise_schema::localized_exercise(id, Lang::Tr)

@@ -28,7 +28,7 @@ pub struct GradingCase {
     /// The case name.
     pub name: String,
     /// Additional steps.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::scenario::schema::deserialize_steps")]
     pub steps: Vec<Step>,
     /// Edits to the scenario source that change its steps, cluster, traffic or end time.
     #[serde(default)]
@@ -242,6 +242,7 @@ fn shift_window(expectation: &Expectation, span: Span) -> Expectation {
         }
         Expectation::Eventually(window) | Expectation::Settles(window) => (&mut window.from, None),
         Expectation::Count(window) => (&mut window.from, window.until.as_mut()),
+        Expectation::Elections(window) => (&mut window.from, window.until.as_mut()),
         Expectation::Requests(window) => (&mut window.from, window.until.as_mut()),
         Expectation::Guarantee(window) => (&mut window.from, window.until.as_mut()),
         Expectation::Before(_) | Expectation::Upkeep(_) => return expectation,

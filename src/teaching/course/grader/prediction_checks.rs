@@ -234,6 +234,7 @@ fn expect_responses(client: &str) -> Requests {
         pods_at_least: None,
         near_at_least: Some(Ratio(0)),
         p99_at_most: None,
+        p99_at_least: None,
         from: Spanned::default(),
         until: None,
         note: String::new(),

@@ -119,6 +119,7 @@ impl GradeReport {
                 }
                 Expectation::Before(_)
                 | Expectation::Count(_)
+                | Expectation::Elections(_)
                 | Expectation::Guarantee(_)
                 | Expectation::Requests(_)
                 | Expectation::Upkeep(_) => None,

@@ -6,7 +6,8 @@ use crate::assets::embedded_assets::is_built_in_page;
 use crate::kernel::SimTime;
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
-use crate::scenario::remove_source_entry::{without_entry, without_step};
+use crate::scenario::remove_source_entry::{without_entry, without_steps_after};
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::Bookmark;
 
 /// A scenario without its later steps.
@@ -27,10 +28,8 @@ pub fn cut_script(plan: &Plan, text: Option<&str>, at: SimTime) -> Option<CutSce
         bookmark.at.as_ref().is_some_and(|time| SimTime::ZERO + time.value.0 > at)
     };
     let cut_source = |text: &str| {
-        let mut text = with_field(text, &["expect"], "[]")?;
-        for _ in kept..plan.steps.len() {
-            text = without_step(&text, kept)?;
-        }
+        let text = with_field(text, &["expect"], "[]")?;
+        let mut text = without_steps_after(&text, Duration(at.since(SimTime::ZERO)))?;
         for (index, bookmark) in plan.bookmarks.iter().enumerate().rev() {
             if is_later(bookmark) {
                 text = without_entry(&text, "bookmarks", index)?;

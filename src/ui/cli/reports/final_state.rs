@@ -10,6 +10,8 @@ use crate::narration::story::{list_names, translate_status};
 use crate::observe::{FactKind, Observation, is_system_pod};
 use crate::runner::{Run, RunReport};
 use crate::scenario::Plan;
+use crate::scenario::expect::Expectation;
+use crate::scenario::steps::Action;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
 use crate::ui_texts::story::StoryEnding;
@@ -31,6 +33,9 @@ pub(super) fn print_final_state(
     let (lang, plan, verbose) = (screen.lang, run.plan(), screen.options.verbose);
     let Some(observation) = run.seen() else { return };
     print_requests(observation, screen);
+    if is_about_latency(plan) {
+        print_latencies(observation, screen);
+    }
     print_names(screen, StoryEnding::StillDown, &stopped_processes(run, observation));
     // Skip the unready pods if a run without expectations has failed, because its verdict already lists them.
     if !has_diagnosis || !report.outcomes.is_empty() {
@@ -162,6 +167,28 @@ fn print_requests(observation: &Observation, screen: &mut CliScreen) {
         ];
         let label = VerdictText::Requests.fill(lang, &[("service", name)]);
         print_row(screen, &label, &VerdictText::RequestsText.fill(lang, &args));
+    }
+}
+
+/// Whether a fault slows requests, or an expectation says that something does.
+fn is_about_latency(plan: &Plan) -> bool {
+    let mut actions = plan.steps.iter().map(|step| &step.action.value);
+    actions.any(|action| matches!(action, Action::SlowApp(_) | Action::SlowLink(_)))
+        || plan.expect.iter().any(|expected| {
+            matches!(&expected.value, Expectation::Requests(spec) if spec.p99_at_least.is_some())
+        })
+}
+
+/// Prints the latency of each client's answers in the whole run. A short fault shows only in the maximum.
+fn print_latencies(observation: &Observation, screen: &mut CliScreen) {
+    let lang = screen.lang;
+    for (name, counts) in &observation.metrics.clients {
+        let percentile =
+            |percent| Some(number_format::format_span(lang, counts.latency.percentile(percent)?));
+        let [Some(median), Some(p99), Some(max)] = [50, 99, 100].map(percentile) else { continue };
+        let label = VerdictText::Latency.fill(lang, &[("client", client_name(lang, name))]);
+        let args = [("median", median), ("p99", p99), ("max", max)];
+        print_row(screen, &label, &VerdictText::LatencyText.fill(lang, &args));
     }
 }
 

@@ -90,8 +90,9 @@ impl Explainer<'_> {
         } else if failed.reason == "ScalingDisabled" {
             return self.scaling_remark(scaler);
         } else if failed.reason.starts_with("FailedGet") && failed.reason != "FailedGetScale" {
+            let outage = self.stopped_metrics_server().filter(|_| is_resource_metric);
             self.in_progress(AutoscalerDiagnosis::NoMetrics, &[("message", &failed.message)])
-                .because(self.object_problem(kind, &target))
+                .because(outage.or_else(|| self.object_problem(kind, &target)))
         } else {
             self.problem(AutoscalerDiagnosis::Reports, &[("message", &failed.message)])
         };
@@ -120,9 +121,15 @@ impl Explainer<'_> {
             ("metric", &reading.label(self.lang)),
             ("message", &reading.error()?),
         ];
-        let reason = self.in_progress(AutoscalerDiagnosis::Reports, args);
+        let outage = self.metrics_outage(decision);
+        let reason = self.in_progress(AutoscalerDiagnosis::Reports, args).because(outage);
         let finding = self.in_progress(ObstacleDiagnosis::NoScaleDown, args);
         Some(finding.about(Kind::HorizontalPodAutoscaler, &key).because([reason]))
+    }
+
+    /// The stopped metrics server, if the decision lacks a metric that it serves.
+    fn metrics_outage(&self, decision: &ScalingDecision) -> Option<Finding> {
+        decision.lacks_resource_metric().then(|| self.stopped_metrics_server())?
     }
 
     /// Explains a `scaleTargetRef` that names no object, by its wrong kind or else by its wrong name.
@@ -319,6 +326,7 @@ impl Explainer<'_> {
         self.remark(AutoscalerDiagnosis::Calculation, args)
             .about(Kind::HorizontalPodAutoscaler, &key)
             .waiting(wait)
+            .because(self.metrics_outage(decision))
             .because(inputs.map(Finding::footnote))
     }
 

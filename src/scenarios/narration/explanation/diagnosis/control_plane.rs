@@ -123,6 +123,10 @@ impl Explainer<'_> {
         self.stopped_processes(&voters).into_iter().chain(impaired).collect()
     }
 
+    pub(super) fn stopped_metrics_server(&self) -> Option<Finding> {
+        self.stopped_process(self.run.sim().world().metrics_server_slot()?)
+    }
+
     pub(super) fn process_problem(&self, slot: Slot) -> Option<Finding> {
         self.stopped_process(slot).or_else(|| self.impaired_member(slot))
     }
@@ -347,6 +351,7 @@ impl Explainer<'_> {
         findings.extend(self.stopped_processes(
             &[self.api_servers(), self.members(groups[0]), self.members(groups[1])].concat(),
         ));
+        findings.extend(self.stopped_metrics_server());
         findings.extend(self.unauthorized_component());
         findings.extend(self.forbidden_component());
         findings.extend(self.throttling());

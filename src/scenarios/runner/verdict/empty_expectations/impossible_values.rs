@@ -1,13 +1,16 @@
-//! Reports a field value or a subject that makes a predicate false in every cluster.
+//! Reports a field value or a subject that makes a predicate false in every cluster, and an election that is never held.
 //!
 //! Such values are a comparison in place of a number, a word for an object, a misspelt constant, and plain text for
 //! the base64 of a Secret. A malformed subject is accepted if a binding has a user of that literal name. A service
 //! account that is bound as a `User` is the same subject.
 
 use crate::api::Kind;
+use crate::cluster::Configs;
+use crate::cluster_spec::build_cluster_spec;
 use crate::scenario::expect::Expectation;
-use crate::scenario::expect::predicate::{FieldPredicate, Predicate};
+use crate::scenario::expect::predicate::{FieldPredicate, LeaderPredicate, Predicate};
 use crate::scenario::expect::subject::{Subject, bound_subjects};
+use crate::scenario::target::Election;
 use crate::simulation_texts::Key as _;
 use crate::simulation_texts::diagnostics::implausible_values::{
     IMPOSSIBLE_FIELD_VALUE, MALFORMED_SUBJECT,
@@ -18,7 +21,13 @@ use super::object_history::ObjectHistory;
 use super::{leaves_of, messages};
 
 pub(super) fn check(expectation: &Expectation, history: &ObjectHistory<'_>) -> Option<Untested> {
+    if let Expectation::Elections(spec) = expectation {
+        return check_election(spec.of, history);
+    }
     leaves_of(expectation).into_iter().find_map(|(leaf, _)| {
+        if let Predicate::Leader(LeaderPredicate { of, is: Some(_) }) = leaf {
+            return check_election(*of, history);
+        }
         if let Predicate::Field(spec) = leaf {
             return check_field_value(spec);
         }
@@ -26,12 +35,23 @@ pub(super) fn check(expectation: &Expectation, history: &ObjectHistory<'_>) -> O
     })
 }
 
+/// Reports a group whose replicas all work without an election.
+fn check_election(election: Election, history: &ObjectHistory<'_>) -> Option<Untested> {
+    let configs = Configs::of(&build_cluster_spec(history.run.plan())).ok()?;
+    let is_enabled = match election {
+        Election::Etcd => true,
+        Election::Scheduler => configs.scheduler.is_leader_election_enabled(),
+        Election::ControllerManager => configs.controllers.leader_elect,
+    };
+    (!is_enabled).then(|| messages::NO_ELECTION.with(&[("name", &election)]))
+}
+
 fn check_field_value(spec: &FieldPredicate) -> Option<Untested> {
     let impossible = spec.find_impossible_value()?;
-    let path = spec.path.to_string();
+    let (path, value) = (spec.path.to_string(), &spec.is.as_ref()?.0);
     let found = Untested::new("unknown-name", |lang| {
         let values = impossible.values.text(lang);
-        let args = [("path", path.as_str()), ("value", &spec.is.0), ("values", values)];
+        let args = [("path", path.as_str()), ("value", value), ("values", values)];
         IMPOSSIBLE_FIELD_VALUE.message.fill(lang, &args)
     });
     Some(found.suggest(impossible.suggestions).at(spec.path.span))

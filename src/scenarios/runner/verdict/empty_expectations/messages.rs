@@ -115,9 +115,9 @@ messages! {
     }
     REQUESTS_LOST "requests-lost" {
         tr: "`{name}` istemcisinin {total} isteğinden {lost:possessive} gecikmesi ölçülemeden \
-             kayboldu; `p99_at_most` bunları saymaz. `lost_at_most` ya da \
+             kayboldu; `{bound}` bunları saymaz. `lost_at_most` ya da \
              `availability_at_least` ekleyin",
-        en: "the client `{name}` lost {lost} of {total} requests without a latency, which `p99_at_most` does not count; \
+        en: "the client `{name}` lost {lost} of {total} requests without a latency, which `{bound}` does not count; \
              add `lost_at_most` or `availability_at_least`"
     }
     OLD_SPEC "old-spec" {
@@ -228,6 +228,14 @@ messages! {
     NO_READY_POD "no-object" {
         tr: "zaman penceresinde {name} için dosyası okunabilecek hazır bir pod yoktu",
         en: "{name} had no ready pod in the window whose file could be read"
+    }
+    NO_NUMBER "no-object" {
+        tr: "zaman penceresinde {name} nesnesinin `{path}` alanında sınırlarla karşılaştırılacak bir sayı hiç olmadı",
+        en: "in the window, the field `{path}` of {name} never had a number to compare with the bounds"
+    }
+    NO_ELECTION "no-object" {
+        tr: "`leader-elect` kapalı olduğu için {name} lider seçmez; bu ayarı kaldırın",
+        en: "{name} elects no leader, because `leader-elect` is off; remove that setting"
     }
     NO_PROPERTY_SAMPLE "no-request" {
         tr: "{at} anına dek `etcd_load`, `{name}` özelliğinin denetlenebileceği hiçbir yanıt almadı; yükün zamanını, `mix` ve \

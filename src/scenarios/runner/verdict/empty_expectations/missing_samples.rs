@@ -26,6 +26,10 @@ fn describe_predicate(
     if let Predicate::Data(spec) = leaf {
         return Some(messages::NO_READY_POD.with(&[("name", &spec.of)]).at(spec.of.span));
     }
+    if let Predicate::Field(spec) = leaf {
+        let found = messages::NO_NUMBER.with(&[("path", &spec.path), ("name", &spec.of)]);
+        return Some(found.at(spec.path.span));
+    }
     if let Predicate::Linearizable(spec) = leaf {
         let keys =
             history.commands().filter_map(|command| command.etcd_request()).flat_map(keys_of);

@@ -312,8 +312,9 @@ impl PredicateInputs<'_> {
         })?;
         // If another object has the same value at this path, such as an injected sidecar, the expectation
         // deliberately tests that this object lacks it.
-        let is_elsewhere = self.history.of_kind(spec.of.value.kind).any(|other| {
-            spec.path.value.find(&other.to_json()).as_str() == Some(spec.is.0.as_str())
+        let is_elsewhere = spec.is.as_ref().is_some_and(|expected| {
+            let mut others = self.history.of_kind(spec.of.value.kind);
+            others.any(|other| spec.path.value.find(&other.to_json()) == expected.0.as_str())
         });
         (!is_elsewhere).then(|| messages::UNKNOWN_INDEX.with(&[("name", &missing)]))
     }

@@ -9,6 +9,7 @@ use crate::kernel::{ActorState, Slot, StableSort as _};
 use crate::narration::fact_sentence;
 use crate::scenario::parse_live_action;
 use crate::scenario::steps::{Action, OfferedAction, SelectedTarget};
+use crate::scenario::target::FaultTarget;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::{Key as _, Lang};
@@ -16,6 +17,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::menu_kubectl_equivalents::kubectl_equivalent;
 use super::prompt_actions::MenuAction;
 use super::prompt_overlay::{MenuItem, PromptKind};
+use super::related_faults::related_faults;
 use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 
@@ -109,6 +111,7 @@ pub(in crate::app) fn menu_entries(session: &OpenScenario, target: &Target) -> V
     let Some(selected) = selected else { return Vec::new() };
     let mut offers = Action::offers(&selected);
     offers.retain(|offer| is_possible(session, (target, &selected), &offer.words));
+    offers.extend(related_faults(session.timeline().run().sim(), target));
     offers.stable_sort_by_key(|offer| !matches!(keyword(&offer.words), "recover" | "resume"));
     offers
 }
@@ -206,9 +209,9 @@ fn process_selection(session: &OpenScenario, slot: Slot) -> Option<SelectedTarge
         ActorRole::Kubelet(_) => on_host("kubelet")?,
         ActorRole::Runtime(_) => on_host("runtime")?,
         ActorRole::Proxy(_) => on_host("proxy")?,
+        ActorRole::Metrics => FaultTarget::MetricsServer.to_string(),
         ActorRole::Kubectl
         | ActorRole::Balancer
-        | ActorRole::Metrics
         | ActorRole::Traffic(_)
         | ActorRole::Autoscaler
         | ActorRole::Authorizer

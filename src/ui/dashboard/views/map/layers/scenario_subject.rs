@@ -89,6 +89,7 @@ pub(crate) fn infer_topic(plan: &Plan) -> LayerKind {
                 let Events::Event(filter) = &check.of;
                 votes.extend(event_topic(filter).map(|topic| (topic, CHECK_WEIGHT)));
             }
+            Expectation::Elections(check) => votes.push((election_topic(check.of), CHECK_WEIGHT)),
             Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {}
         }
     }
@@ -137,10 +138,11 @@ fn weighted_topic_for_fault_target(target: &FaultTarget) -> (LayerKind, usize) {
         FaultTarget::Node(_)
         | FaultTarget::Zone(_)
         | FaultTarget::HostOf(_)
+        | FaultTarget::MetricsServer
         | FaultTarget::Outside => (LayerKind::Machines, STEP_WEIGHT),
-        FaultTarget::Etcd(_) | FaultTarget::Leader(Election::Etcd) => {
-            (LayerKind::Machines, 2 * STEP_WEIGHT)
-        }
+        FaultTarget::Etcd(_)
+        | FaultTarget::Leader(Election::Etcd)
+        | FaultTarget::Follower(Election::Etcd) => (LayerKind::Machines, 2 * STEP_WEIGHT),
         FaultTarget::Proxy(_) => (LayerKind::Services, 2 * STEP_WEIGHT),
         FaultTarget::ControlPlane(_)
         | FaultTarget::Apiserver(_)
@@ -148,9 +150,17 @@ fn weighted_topic_for_fault_target(target: &FaultTarget) -> (LayerKind, usize) {
         | FaultTarget::ControllerManager(_)
         | FaultTarget::Kubelet(_)
         | FaultTarget::Runtime(_)
-        | FaultTarget::Leader(Election::Scheduler | Election::ControllerManager) => {
+        | FaultTarget::Leader(Election::Scheduler | Election::ControllerManager)
+        | FaultTarget::Follower(Election::Scheduler | Election::ControllerManager) => {
             (LayerKind::Components, 2 * STEP_WEIGHT)
         }
+    }
+}
+
+const fn election_topic(election: Election) -> LayerKind {
+    match election {
+        Election::Etcd => LayerKind::Machines,
+        Election::Scheduler | Election::ControllerManager => LayerKind::Components,
     }
 }
 
@@ -185,15 +195,12 @@ fn predicate_topic<'p>(
         Predicate::Field(check) => return lookup_topic(&TOPIC_KINDS, &check.of.value.kind),
         Predicate::Tainted(_)
         | Predicate::Cordoned(_)
-        | Predicate::Leader(Election::Etcd)
         | Predicate::Holds(_)
         | Predicate::Etcd(_)
         | Predicate::Linearizable(_) => {
             return Some(LayerKind::Machines);
         }
-        Predicate::Leader(Election::Scheduler | Election::ControllerManager) => {
-            return Some(LayerKind::Components);
-        }
+        Predicate::Leader(check) => return Some(election_topic(check.of)),
         Predicate::Ready(_)
         | Predicate::Available(_)
         | Predicate::RolledOut(_)
