@@ -81,6 +81,7 @@ pub use kubeadm::{SYSTEM_PODS, kube_system_objects};
 pub use kubernetes_versions::{CHANGED_DEFAULTS, ChangedDefault, KubernetesVersion};
 pub use message_dispatch::Cluster;
 pub use queries::ElectionGroup;
+pub use runtime::DaemonState;
 pub use settings_by_flag_name::{Configs, SettingError, settings};
 pub use snapshot::{InitialSnapshot, LABEL_RESOURCES_FROM};
 pub use spec::{

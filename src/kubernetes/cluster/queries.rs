@@ -13,7 +13,7 @@ use crate::hosts::ManualDeploymentActors;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
-use crate::runtime::{ClientAddress, MissingAddress, PodActivity, Runtime};
+use crate::runtime::{ClientAddress, DaemonState, MissingAddress, PodActivity, Runtime};
 use crate::traffic::TrafficGenerator;
 use crate::wire::Election;
 use crate::wire::etcd::KeyRange;
@@ -301,6 +301,12 @@ impl Cluster {
     /// Mutable access to an etcd member, for injecting disk faults.
     pub fn etcd_member_mut(&mut self, number: usize) -> Option<&mut Member> {
         self.etcd.get_mut(number)
+    }
+
+    /// The state of containerd, if `slot` is the runtime of a node.
+    pub fn daemon_state(&self, slot: Slot) -> Option<DaemonState> {
+        let ActorRole::Runtime(number) = self.directory.role(slot)? else { return None };
+        Some(self.nodes.get(number as usize)?.runtime.daemon_state())
     }
 
     /// All members of etcd.

@@ -268,6 +268,7 @@ impl Docker {
             | RuntimeReply::ProbesMayFail { .. }
             | RuntimeReply::LastWords { .. }
             | RuntimeReply::LeaseLost { .. }
+            | RuntimeReply::Unresponsive
             | RuntimeReply::DeadProcesses(_)
             | RuntimeReply::Resized { .. }
             | RuntimeReply::HookEnded { .. }

@@ -243,6 +243,8 @@ pub enum RuntimeReply {
     NodeUse(Arc<NodeStats>),
     /// containerd is down.
     Unavailable,
+    /// containerd hangs. It stands for the answers that the kubelet no longer gets.
+    Unresponsive,
     /// containerd is reachable again.
     Available,
     /// A probe will succeed until [`RuntimeReply::ProbesMayFail`], so it need not be simulated.

@@ -71,6 +71,7 @@ crate::texts! {
         Partitioned { tr: "{node} ile API sunucusu arasındaki bağlantı kesik", en: "{node} is cut off from the API server" },
         KubeletDown { tr: "{node} üzerindeki kubelet çalışmıyor", en: "the kubelet on {node} does not run" },
         RuntimeDown { tr: "{node} üzerindeki containerd çalışmıyor; orada konteyner başlatılamaz", en: "containerd on {node} is down, so no container can start there" },
+        RuntimeHung { tr: "{node} üzerindeki containerd donmuş, yanıt vermiyor; konteynerler çalışıyor, ama yenisi başlatılamaz", en: "containerd on {node} is frozen and does not answer; its containers keep running, but no new one can start" },
         ProxyDown { tr: "{node} üzerindeki kube-proxy çalışmıyor; oradaki servis kuralları güncellenmiyor", en: "kube-proxy on {node} does not run, so its Service rules are not updated" },
         Deleted { tr: "node/{node} silindi, ama makinesi çalışıyor; kubelet düğümü ancak yeniden başladığında tekrar kaydeder", en: "node/{node} was deleted, but its machine runs; the kubelet registers it again only when it restarts" },
         Booting { tr: "{node} makinesi buluttan istendi, hâlâ açılıyor", en: "the machine {node} was ordered and is still booting" },

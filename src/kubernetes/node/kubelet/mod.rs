@@ -363,16 +363,15 @@ impl Kubelet {
                 });
             }
             RuntimeReply::List(sandboxes) => {
-                self.on_sandboxes_listed(
-                    cx,
-                    SandboxList { sandboxes, unknown_exits: Box::default() },
-                );
+                let list = SandboxList { sandboxes, unknown_exits: Box::default() };
+                self.on_sandboxes_listed(cx, list);
             }
             RuntimeReply::ListAfterReboot(list) => self.on_sandboxes_listed(cx, *list),
             RuntimeReply::Stats(samples) => self.worker_cx.send_samples(cx, &samples),
             RuntimeReply::Scarce => self.on_resources_low(cx),
             RuntimeReply::NodeUse(usage) => self.on_node_usage(cx, &usage),
             RuntimeReply::Unavailable => self.worker_cx.on_runtime_unavailable(cx),
+            RuntimeReply::Unresponsive => self.worker_cx.on_runtime_unresponsive(cx),
             // If the kubelet has not started yet, nothing needs to be done, because it lists the sandboxes
             // on startup.
             RuntimeReply::Available if !self.worker_cx.node.started => {}

@@ -7,10 +7,10 @@ use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 use crate::wire::step_reports::FaultOutcome;
 use crate::wire::{Cx, Note};
 
-use super::Runtime;
 use super::container_process::PlannedExit;
 use super::cri_calls::SIGKILLED;
 use super::resource_usage::node_usage::DataWrite;
+use super::{DaemonState, Runtime};
 
 impl Runtime {
     pub(super) fn inject_fault(&mut self, cx: &mut Cx<'_>, fault: RuntimeFault) {
@@ -41,7 +41,19 @@ impl Runtime {
             RuntimeFault::SetModel { image, model } => {
                 self.models.insert(image, model);
             }
-            RuntimeFault::Daemon { up } => self.set_containerd_running(cx, up),
+            RuntimeFault::Daemon { up } => {
+                self.set_daemon_state(
+                    cx,
+                    if up { DaemonState::Running } else { DaemonState::Stopped },
+                );
+            }
+            RuntimeFault::DaemonHang { .. } if self.daemon == DaemonState::Stopped => {}
+            RuntimeFault::DaemonHang { hangs } => {
+                self.set_daemon_state(
+                    cx,
+                    if hangs { DaemonState::Hung } else { DaemonState::Running },
+                );
+            }
             RuntimeFault::Write { pod, container, path, text } => {
                 let id = self.find_running_containers(&pod, container.as_ref()).first().copied();
                 let is_read_only = id.is_some_and(|id| self.write_file(cx, id, &path, &text));
@@ -61,6 +73,9 @@ impl Runtime {
             let is_running = !self.find_running_containers(pod, name).is_empty();
             Some(if is_running { FaultOutcome::Struck } else { FaultOutcome::NoContainer })
         };
+        let struck_if = |changes: bool| {
+            Some(if changes { FaultOutcome::Struck } else { FaultOutcome::AlreadyDown })
+        };
         match fault {
             RuntimeFault::CrashContainer { pod, container, .. } => {
                 on_containers(pod, container.as_ref())
@@ -73,9 +88,11 @@ impl Runtime {
             RuntimeFault::Behave { pod, .. } | RuntimeFault::Fill { pod, .. } => {
                 on_containers(pod, None)
             }
-            RuntimeFault::Daemon { up } if *up == self.daemon_up => Some(FaultOutcome::AlreadyDown),
-            RuntimeFault::Daemon { .. } => Some(FaultOutcome::Struck),
-            RuntimeFault::PullFails { .. }
+            RuntimeFault::Daemon { up: true } => struck_if(!self.daemon_up()),
+            RuntimeFault::Daemon { up: false } => struck_if(self.daemon != DaemonState::Stopped),
+            RuntimeFault::DaemonHang { hangs: true } => struck_if(self.daemon_up()),
+            RuntimeFault::DaemonHang { hangs: false }
+            | RuntimeFault::PullFails { .. }
             | RuntimeFault::SetModel { .. }
             | RuntimeFault::Write { .. } => None,
         }
@@ -191,16 +208,28 @@ impl Runtime {
         }
     }
 
-    /// Stops or restarts containerd. Events from the outage are delivered on restart.
-    fn set_containerd_running(&mut self, cx: &mut Cx<'_>, up: bool) {
-        if self.daemon_up == up {
+    /// Tells the kubelet whether containerd answers.
+    ///
+    /// Simplified: a call to a hung containerd fails at once, and the kubelet repeats it when containerd is back.
+    /// A real call waits for `runtimeRequestTimeout`, and HTTP and TCP probes go on in the meantime.
+    pub(super) fn report_daemon_state(&self, cx: &mut Cx<'_>) {
+        let status = match self.daemon {
+            DaemonState::Running => RuntimeReply::Available,
+            DaemonState::Hung => RuntimeReply::Unresponsive,
+            DaemonState::Stopped => RuntimeReply::Unavailable,
+        };
+        self.reply(cx, self.config.call, status);
+    }
+
+    /// Events from an outage are delivered when it ends.
+    fn set_daemon_state(&mut self, cx: &mut Cx<'_>, state: DaemonState) {
+        if self.daemon == state {
             return;
         }
-        self.daemon_up = up;
+        self.daemon = state;
         self.wake_all_probes(cx);
-        let status = if up { RuntimeReply::Available } else { RuntimeReply::Unavailable };
-        self.reply(cx, self.config.call, status);
-        if up {
+        self.report_daemon_state(cx);
+        if self.daemon_up() {
             for reply in std::mem::take(&mut self.undelivered) {
                 self.reply(cx, self.config.call, reply);
             }

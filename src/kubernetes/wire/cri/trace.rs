@@ -82,6 +82,7 @@ impl RuntimeReply {
             RuntimeReply::Scarce => "Scarce",
             RuntimeReply::NodeUse(_) => "NodeUse",
             RuntimeReply::Unavailable => "RuntimeUnavailable",
+            RuntimeReply::Unresponsive => "RuntimeUnresponsive",
             RuntimeReply::Available => "RuntimeAvailable",
             RuntimeReply::ProbeSteady { .. } => "ProbeSteady",
             RuntimeReply::ProbesMayFail { .. } => "ProbesMayFail",
@@ -129,6 +130,7 @@ impl RuntimeReply {
             RuntimeReply::Scarce => 14,
             RuntimeReply::NodeUse(usage) => (usage.memory.used ^ usage.disk.used) << 8 | 15,
             RuntimeReply::Unavailable => 11,
+            RuntimeReply::Unresponsive => 20,
             RuntimeReply::Available => 12,
             RuntimeReply::ProbeSteady { container, probe, .. } => {
                 u64::from(container.0) << 16 | (*probe as u64) << 8 | 17

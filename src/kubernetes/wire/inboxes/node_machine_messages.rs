@@ -271,6 +271,8 @@ pub enum RuntimeFault {
     },
     /// containerd stops or restarts. Containers keep running.
     Daemon { up: bool },
+    /// containerd stops answering, or answers again. Containers keep running, and a restart ends the hang.
+    DaemonHang { hangs: bool },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -354,6 +356,7 @@ impl RuntimeIn {
                 RuntimeFault::SetModel { .. } => 0xb4,
                 RuntimeFault::Fill { bytes, .. } => bytes << 8 | 0xb7,
                 RuntimeFault::Daemon { up } => 0xb5 | u64::from(*up) << 8,
+                RuntimeFault::DaemonHang { hangs } => 0xb8 | u64::from(*hangs) << 8,
                 RuntimeFault::Write { .. } => 0xb6,
             }),
             RuntimeIn::Timer(timer) => digest.fold(match timer {

@@ -99,14 +99,14 @@ impl Explainer<'_> {
         self.fault_behind_stop(pause?, slot)
     }
 
-    /// The fault that stopped containerd. Its actor keeps running, because it also models the containers.
-    pub(super) fn daemon_fault(&self, runtime: Slot) -> Option<FactId> {
+    /// The crash or the pause that stopped containerd. Its actor keeps running, because it also models the containers.
+    pub(super) fn daemon_fault(&self, runtime: Slot, wanted: FaultKind) -> Option<FactId> {
         let mut first = None;
         for (id, note) in self.notes_except_requests(self.end()) {
             let Note::Fault { kind, effect, actors, .. } = note else { continue };
             if *effect == FaultEffect::Mends && actors.contains(&runtime) {
                 break;
-            } else if *kind == FaultKind::Crash && actors.contains(&runtime) {
+            } else if *kind == wanted && actors.contains(&runtime) {
                 first = Some(id);
             }
         }

@@ -172,6 +172,11 @@ impl Preconditions<'_> {
         if slots.iter().any(|slot| self.cx.state(*slot) == state) {
             return Ok(());
         }
+        let ends_hang =
+            state == ActorState::Paused || matches!(target.value, FaultTarget::Runtime(_));
+        if ends_hang && slots.iter().any(|slot| self.cx.is_hung_runtime(*slot)) {
+            return Ok(());
+        }
         // A target such as a leader may now resolve to a different process than the one that the fault affected.
         require(!target.value.is_late(), MissReason::NothingToEnd, target)?;
         self.follows_its_fault(action)

@@ -8,9 +8,9 @@ use crate::schema::Step;
 use crate::simulation_texts::diagnostics::{SecondaryLabel, contradictions};
 use crate::source::Span;
 use crate::steps::{Action, StepCondition, StepEffect};
-use crate::wire::FaultSubject;
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
+use crate::wire::{ClusterPart, FaultSubject};
 
 /// An active fault: its source span and its end time in nanoseconds.
 struct OpenFault {
@@ -67,8 +67,12 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                 active.insert(key, OpenFault { span, ends, is_cordon });
             }
             StepEffect::Ends { what, target } => {
+                // Restarting a container runtime also ends its hang.
+                let ends_pause = what == StepCondition::Down
+                    && matches!(target, FaultSubject::Part(ClusterPart::Runtime(_)));
                 let matches = |key: &(StepCondition, FaultSubject)| {
-                    key.0 == what && (target.is_empty() || key.1 == target)
+                    (key.0 == what || ends_pause && key.0 == StepCondition::Paused)
+                        && (target.is_empty() || key.1 == target)
                 };
                 let hit = active
                     .iter()

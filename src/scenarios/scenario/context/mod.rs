@@ -20,7 +20,7 @@ mod resolve_targets;
 use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::cluster::{ActorRole, Backup, Cluster};
+use crate::cluster::{ActorRole, Backup, Cluster, DaemonState};
 use crate::faults::lose_disk;
 use crate::kernel::{
     ActorState, DurationDistribution, EventId, LinkFaultId, LinkSpec, OrderedMap, Sim, SimTime,
@@ -163,9 +163,21 @@ impl<'r> StepContext<'r> {
         Cluster::pause(self.sim, slot);
     }
 
-    /// Resumes a paused process.
+    /// Resumes a paused process, or a hung container runtime.
     pub fn resume(&mut self, slot: Slot) {
         self.sim.resume(slot);
+        if self.is_hung_runtime(slot) {
+            self.inject_runtime_fault(
+                EventId::NONE,
+                slot,
+                RuntimeFault::DaemonHang { hangs: false },
+            );
+        }
+    }
+
+    /// Whether `slot` is a machine whose containerd hangs. Its actor keeps running, as do its containers.
+    pub fn is_hung_runtime(&self, slot: Slot) -> bool {
+        self.world().daemon_state(slot) == Some(DaemonState::Hung)
     }
 
     /// Partitions two groups of sites in one or both directions. `name` is used by `heal`; `between` is for

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::check::ScenarioChecker;
 use crate::context::{FaultEnding, StepContext};
 use crate::faults::resume;
-use crate::kernel::ActorState;
+use crate::kernel::{ActorState, EventId};
 use crate::scalar_types::Duration;
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{
@@ -13,6 +13,7 @@ use crate::steps::{
 };
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
+use crate::wire::node_machine_messages::RuntimeFault;
 use crate::wire::step_reports::FaultOutcome;
 use crate::wire::{FaultEffect, FaultKind};
 
@@ -53,12 +54,24 @@ impl StepAction for Pause {
     fn execute(&self, cx: &mut StepContext<'_>) {
         let slots = cx.report_fault_on(&Self::DESCRIPTIONS[0], &self.target.value);
         let is_any_running = slots.iter().any(|slot| cx.state(*slot) == ActorState::Running);
-        cx.report_outcome(if is_any_running {
-            FaultOutcome::Struck
+        if is_any_running && matches!(self.target.value, FaultTarget::Runtime(_)) {
+            // Only containerd hangs. The runtime actor also models the containers and packet rules, which
+            // keep working.
+            for runtime in &slots {
+                cx.inject_runtime_fault(
+                    EventId::NONE,
+                    *runtime,
+                    RuntimeFault::DaemonHang { hangs: true },
+                );
+            }
         } else {
-            FaultOutcome::AlreadyDown
-        });
-        slots.iter().for_each(|slot| cx.pause(*slot));
+            cx.report_outcome(if is_any_running {
+                FaultOutcome::Struck
+            } else {
+                FaultOutcome::AlreadyDown
+            });
+            slots.iter().for_each(|slot| cx.pause(*slot));
+        }
         cx.schedule_end(self.lasting, &resume::RESUMED, FaultEnding::Resume(slots));
     }
 

@@ -1,7 +1,7 @@
 //! Samples a simulation to get the state of each lane (row) of an animation at one point in time.
 
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey};
-use crate::cluster::ActorRole;
+use crate::cluster::{ActorRole, DaemonState};
 use crate::kernel::{ActorState, SimTime, Span};
 use crate::observe::Delivery;
 use crate::raft::Role as RaftRole;
@@ -206,8 +206,10 @@ fn process_lane_state(run: &Run, name: &str) -> LaneState {
     // Containers and their node keep running while the container runtime is down.
     let node = name.strip_prefix("containerd@").or(name.strip_prefix("cri-o@"));
     let runtime = node.and_then(|node| run.sim().world().runtime(node));
-    if runtime.is_some_and(|runtime| !runtime.daemon_up()) {
-        return lane_state_from_label("kapalı", LaneTone::Bad);
+    match runtime.map(|runtime| runtime.daemon_state()) {
+        Some(DaemonState::Stopped) => return lane_state_from_label("kapalı", LaneTone::Bad),
+        Some(DaemonState::Hung) => return lane_state_from_label("donmuş", LaneTone::Bad),
+        Some(DaemonState::Running) | None => {}
     }
     match directory.find(name).map(|slot| run.sim().state(slot)) {
         Some(ActorState::Running) => lane_state_from_label("çalışıyor", LaneTone::Good),

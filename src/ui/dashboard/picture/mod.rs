@@ -167,6 +167,7 @@ pub const fn fault_label(fault: MachineFault) -> PictureLabel {
         MachineFault::KubeletFrozen => PictureLabel::KubeletFrozen,
         MachineFault::KubeletDead => PictureLabel::KubeletDead,
         MachineFault::RuntimeDead => PictureLabel::RuntimeDead,
+        MachineFault::RuntimeFrozen => PictureLabel::RuntimeFrozen,
         MachineFault::ProxyDead => PictureLabel::ProxyDead,
     }
 }

@@ -55,6 +55,8 @@ pub(crate) struct NodeReporter {
     /// Whether this process has renewed the Lease at least once.
     pub(crate) renewed: bool,
     pub(crate) runtime_down_since: Option<SimTime>,
+    /// Whether the runtime has hung since `runtime_down_since`.
+    pub(crate) has_runtime_hung: bool,
     /// Whether this process has published the node's ResourceSlices.
     slices_published: bool,
     /// Whether the API server shows the node as ready; `None` before this process first reports.

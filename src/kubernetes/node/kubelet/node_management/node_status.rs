@@ -22,6 +22,10 @@ use super::eviction_policy::EvictionResource;
 use super::node_registration::{MAX_ATTEMPTS, NodeRequestTag};
 use crate::kubelet::pod_worker_context::WorkerContext;
 
+/// The age of the last relist above which the PLEG is unhealthy.
+/// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `genericPlegRelistThreshold`.
+const PLEG_RELIST_THRESHOLD: Span = Span::mins(3);
+
 impl WorkerContext {
     /// Updates the node's conditions. Returns whether any changed.
     pub(crate) fn set_node_conditions(&self, conditions: &mut Conditions, now: Time) -> bool {
@@ -33,7 +37,7 @@ impl WorkerContext {
         } else if !self.is_network_ready() {
             (arcstr::literal!("KubeletNotReady"), super::network_readiness::NOT_READY)
         } else {
-            (arcstr::literal!("KubeletNotReady"), arcstr::literal!("container runtime is down"))
+            (arcstr::literal!("KubeletNotReady"), self.runtime_error(now.0))
         };
         let rows = [
             self.memory_condition(now.0),
@@ -117,6 +121,47 @@ impl WorkerContext {
                 .is_none_or(|since| now.since(since) < self.config.runtime_grace)
     }
 
+    /// The message of a node whose runtime does not answer. The PLEG's error joins it after three minutes.
+    ///
+    /// Simplified: only a hang reports the PLEG's error. Upstream also does for a runtime that has exited.
+    /// Source: kubernetes/kubernetes:pkg/kubelet/runtime.go `runtimeErrors`, pkg/kubelet/pleg/generic.go `Healthy`.
+    fn runtime_error(&self, now: SimTime) -> Str {
+        let Some(age) = self.relist_age(now).filter(|age| *age > PLEG_RELIST_THRESHOLD) else {
+            return arcstr::literal!("container runtime is down");
+        };
+        let (minutes, seconds) = (age.as_secs() / 60, age.as_secs() % 60);
+        let hours = if minutes < 60 { String::new() } else { format!("{}h", minutes / 60) };
+        arcstr::format!(
+            "[container runtime is down, PLEG is not healthy: pleg was last seen active {hours}{}m{seconds}s ago; threshold is 3m0s]",
+            minutes % 60
+        )
+    }
+
+    /// The time since the last relist of a hung runtime, as of the latest periodic status update.
+    fn relist_age(&self, now: SimTime) -> Option<Span> {
+        let since = self.node.runtime_down_since.filter(|_| self.node.has_runtime_hung)?;
+        let (age, period) = (now.since(since).as_nanos(), self.status_update_period().as_nanos());
+        Some(Span::nanos(age - age % period))
+    }
+
+    fn status_update_period(&self) -> Span {
+        self.config.node_status_update_frequency.max(Span::secs(1))
+    }
+
+    /// The wait until the message about a hung runtime changes next.
+    fn next_runtime_error_change(&self, now: SimTime) -> Option<Span> {
+        let age = self.relist_age(now)?.max(PLEG_RELIST_THRESHOLD);
+        Some((self.node.runtime_down_since? + age + self.status_update_period()).since(now))
+    }
+
+    /// A hang stops the kubelet's status checks of the runtime, so the node turns NotReady as after a crash.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `updateRuntimeUp`, `maxWaitForContainerRuntime`.
+    pub(crate) fn on_runtime_unresponsive(&mut self, cx: &mut Cx<'_>) {
+        self.node.has_runtime_hung = true;
+        self.on_runtime_unavailable(cx);
+    }
+
     pub(crate) fn on_runtime_unavailable(&mut self, cx: &mut Cx<'_>) {
         self.scrapers.clear();
         if self.node.runtime_down_since.is_none() {
@@ -129,6 +174,7 @@ impl WorkerContext {
     /// Relists the sandboxes to catch up on changes during the outage.
     pub(crate) fn on_runtime_available(&mut self, cx: &mut Cx<'_>) {
         self.node.runtime_down_since = None;
+        self.node.has_runtime_hung = false;
         self.pulls = crate::kubelet::containers::image_puller::PullQueue::default();
         self.call_runtime(cx, CriCall::ListPodSandbox);
         self.resume_monitoring(cx);
@@ -242,10 +288,16 @@ impl WorkerContext {
         // After a change, jitter the next report by up to half a period, so that nodes that started together
         // do not stay in lockstep.
         let spread = if changed { self.random_delay(cx, period) } else { period / 2 };
-        if ready {
-            self.arm_node_status_timer(cx, period / 2 + spread);
+        if !ready {
+            let change = self.next_runtime_error_change(cx.now());
+            self.arm_node_status_timer(cx, change.map_or(period, |wait| wait.min(period)));
+        } else if let Some(since) = self.node.runtime_down_since
+            && self.node.has_runtime_hung
+        {
+            // A status that is posted during the runtime's grace period must not postpone the end of that period.
+            self.arm_node_status_timer(cx, (since + self.config.runtime_grace).since(cx.now()));
         } else {
-            self.arm_node_status_timer(cx, period);
+            self.arm_node_status_timer(cx, period / 2 + spread);
         }
     }
 

@@ -50,6 +50,7 @@ crate::texts! {
         KubeletFrozen { tr: "kubelet dondu", en: "kubelet frozen" },
         KubeletDead { tr: "kubelet çöktü", en: "kubelet dead" },
         RuntimeDead { tr: "runtime çöktü", en: "runtime dead" },
+        RuntimeFrozen { tr: "runtime dondu", en: "runtime frozen" },
         ProxyDead { tr: "kube-proxy durdu", en: "kube-proxy stopped" },
         NoSpace { tr: "etcd dolu: yazılamıyor", en: "etcd is full: no writes" },
         NoFit { tr: "sığmıyor", en: "no room" },
@@ -216,6 +217,7 @@ crate::texts! {
             en: "A pod there is not running: the kubelet cannot fix it, and Kubernetes does not see it.",
         },
         RuntimeDead { tr: "{node} düğümünde çalışma zamanı çöktü.", en: "The container runtime of {node} has crashed." },
+        RuntimeFrozen { tr: "{node} düğümünde çalışma zamanı dondu.", en: "The container runtime of {node} is frozen." },
         RuntimeMore { tr: "Bu, çalışan podları durdurmaz; ama yenisi başlatılamaz, eskisi durdurulamaz.", en: "That stops no running pod, but none can be started or stopped." },
         ProxyDead { tr: "{node} düğümünde kube-proxy durdu.", en: "The kube-proxy of {node} has stopped." },
         ProxyMore {

@@ -4,11 +4,10 @@ use crate::api::well_known_constants::{self as names, NS_KUBE_NODE_LEASE};
 use crate::api::{
     ConditionStatus, Kind, Lease, Node, ObjectKey, Pod, Resource as _, Str, Taint, TaintEffect,
 };
-use crate::cluster::ActorRole;
+use crate::cluster::{ActorRole, DaemonState};
 use crate::kernel::{ActorState, Slot};
 use crate::observe::{FactId, PodStateGroup};
 use crate::runner::Run;
-use crate::runtime::Runtime;
 use crate::simulation_texts::diagnosis::NodeDiagnosis;
 use crate::simulation_texts::waits::WaitText;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
@@ -44,6 +43,8 @@ pub enum MachineFault {
     KubeletDead,
     /// containerd is down, but pods and heartbeats continue.
     RuntimeDead,
+    /// containerd hangs, but pods and heartbeats continue.
+    RuntimeFrozen,
     /// kube-proxy is down or frozen. Its existing rules remain.
     ProxyDead,
 }
@@ -56,7 +57,8 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
         machine.slots.iter().copied().find(|slot| directory.role(*slot).is_some_and(is_wanted))
     };
     let kubelet = find(|role| matches!(role, ActorRole::Kubelet(_)))?;
-    match sim.state(find(|role| matches!(role, ActorRole::Runtime(_)))?) {
+    let runtime = find(|role| matches!(role, ActorRole::Runtime(_)))?;
+    match sim.state(runtime) {
         ActorState::Crashed => return Some(MachineFault::Dead),
         ActorState::Paused => return Some(MachineFault::Frozen),
         ActorState::Running => {}
@@ -74,15 +76,17 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
     let is_untouched =
         || run.is_large() && run.seen().is_some_and(|seen| seen.facts.fault_on(name).is_none());
     match sim.state(kubelet) {
-        ActorState::Crashed => Some(MachineFault::KubeletDead),
-        ActorState::Paused => Some(MachineFault::KubeletFrozen),
-        ActorState::Running
-            if is_untouched() || sim.world().runtime(name).is_none_or(Runtime::daemon_up) =>
-        {
+        ActorState::Crashed => return Some(MachineFault::KubeletDead),
+        ActorState::Paused => return Some(MachineFault::KubeletFrozen),
+        ActorState::Running => {}
+    }
+    match if is_untouched() { None } else { sim.world().daemon_state(runtime) } {
+        Some(DaemonState::Stopped) => Some(MachineFault::RuntimeDead),
+        Some(DaemonState::Hung) => Some(MachineFault::RuntimeFrozen),
+        Some(DaemonState::Running) | None => {
             let proxy = find(|role| matches!(role, ActorRole::Proxy(_)))?;
             (sim.state(proxy) != ActorState::Running).then_some(MachineFault::ProxyDead)
         }
-        ActorState::Running => Some(MachineFault::RuntimeDead),
     }
 }
 
@@ -126,6 +130,7 @@ impl<'r> Explainer<'r> {
             MachineFault::Cut => NodeDiagnosis::Partitioned,
             MachineFault::KubeletFrozen | MachineFault::KubeletDead => NodeDiagnosis::KubeletDown,
             MachineFault::RuntimeDead => NodeDiagnosis::RuntimeDown,
+            MachineFault::RuntimeFrozen => NodeDiagnosis::RuntimeHung,
             MachineFault::ProxyDead => NodeDiagnosis::ProxyDown,
         };
         let faults = self.faults_behind(node, fault).unwrap_or_default();
@@ -148,7 +153,8 @@ impl<'r> Explainer<'r> {
         let stop = match fault {
             MachineFault::Dead | MachineFault::Frozen => self.stop_fault(runtime),
             MachineFault::KubeletFrozen | MachineFault::KubeletDead => self.stop_fault(kubelet),
-            MachineFault::RuntimeDead => self.daemon_fault(runtime),
+            MachineFault::RuntimeDead => self.daemon_fault(runtime, FaultKind::Crash),
+            MachineFault::RuntimeFrozen => self.daemon_fault(runtime, FaultKind::Pause),
             MachineFault::ProxyDead => self.stop_fault(directory.slot(ActorRole::Proxy(number))),
             MachineFault::Cut => return Some(self.cuts_from_api_servers(kubelet)),
         };

@@ -59,14 +59,14 @@ pub(super) fn draw_connection(
             canvas.draw_text(x, top, "╵", Tint::Wait);
         }
         // Heartbeats don't depend on containerd.
-        Some(MachineFault::RuntimeDead | MachineFault::ProxyDead) | None => {
-            draw_healthy_connection(canvas, (top, end), x, node)
-        }
+        Some(MachineFault::RuntimeDead | MachineFault::RuntimeFrozen | MachineFault::ProxyDead)
+        | None => draw_healthy_connection(canvas, (top, end), x, node),
     }
     if let Some(
         fault @ (MachineFault::KubeletFrozen
         | MachineFault::KubeletDead
         | MachineFault::RuntimeDead
+        | MachineFault::RuntimeFrozen
         | MachineFault::ProxyDead),
     ) = node.fault
     {
@@ -79,7 +79,7 @@ pub(super) fn draw_connection(
 pub(super) const fn fault_icon(fault: MachineFault) -> &'static str {
     match fault {
         MachineFault::Cut => "✂",
-        MachineFault::Frozen | MachineFault::KubeletFrozen => "❚❚",
+        MachineFault::Frozen | MachineFault::KubeletFrozen | MachineFault::RuntimeFrozen => "❚❚",
         MachineFault::Dead
         | MachineFault::KubeletDead
         | MachineFault::RuntimeDead

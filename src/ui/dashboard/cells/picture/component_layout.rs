@@ -296,7 +296,7 @@ fn draw_worker_node(
     program(canvas, (rect.x + 2, rect.y + 1), "kubelet", (is_busy, has_failed));
     let state = (
         matches!(step, Some(StartupStep::Pulled | StartupStep::Started)),
-        node.fault == Some(MachineFault::RuntimeDead),
+        matches!(node.fault, Some(MachineFault::RuntimeDead | MachineFault::RuntimeFrozen)),
     );
     if is_stacked {
         program(canvas, (rect.x + 2, rect.y + 2), runtime, state);

@@ -67,9 +67,10 @@ pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
         (Some(MachineFault::KubeletFrozen | MachineFault::KubeletDead), _) => {
             (LargeStatusLabel::Silent, Tint::Wait)
         }
-        (Some(MachineFault::RuntimeDead | MachineFault::ProxyDead), _) => {
-            (LargeStatusLabel::Broken, Tint::Wait)
-        }
+        (
+            Some(MachineFault::RuntimeDead | MachineFault::RuntimeFrozen | MachineFault::ProxyDead),
+            _,
+        ) => (LargeStatusLabel::Broken, Tint::Wait),
         (None, ReportedStatus::Ready) if node.pressure.is_some() => {
             (LargeStatusLabel::Pressed, Tint::Wait)
         }

@@ -314,6 +314,7 @@ fn draw_as_squares(
                     MachineFault::KubeletFrozen
                     | MachineFault::KubeletDead
                     | MachineFault::RuntimeDead
+                    | MachineFault::RuntimeFrozen
                     | MachineFault::ProxyDead,
                 ) => ("▲", Tint::Wait),
                 None if node.pressure.is_some() => ("▲", Tint::Wait),

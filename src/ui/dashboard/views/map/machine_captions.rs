@@ -35,6 +35,9 @@ pub(super) fn machine_caption(
         MachineFault::KubeletFrozen => (PictureHeadline::KubeletFrozen, kubelet_detail),
         MachineFault::KubeletDead => (PictureHeadline::KubeletDead, kubelet_detail),
         MachineFault::RuntimeDead => (PictureHeadline::RuntimeDead, PictureHeadline::RuntimeMore),
+        MachineFault::RuntimeFrozen => {
+            (PictureHeadline::RuntimeFrozen, PictureHeadline::RuntimeMore)
+        }
         MachineFault::ProxyDead => (PictureHeadline::ProxyDead, PictureHeadline::ProxyMore),
     };
     Some((summary.fill(lang, &[("node", node.name.as_str())]), detail.text(lang).to_owned()))

@@ -138,6 +138,7 @@ const MESSAGE_SENTENCES: &[(&str, StepDescriptionText)] = &[
     ("NodeUse", StepDescriptionText::RoomAsk),
     ("Scarce", StepDescriptionText::Scarce),
     ("RuntimeUnavailable", StepDescriptionText::NoRuntime),
+    ("RuntimeUnresponsive", StepDescriptionText::HungRuntime),
     ("RuntimeAvailable", StepDescriptionText::RuntimeBack),
     ("PrepareForShutdown", StepDescriptionText::PowerOff),
     ("Fault", StepDescriptionText::Struck),
