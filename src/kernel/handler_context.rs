@@ -106,6 +106,16 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         self.dispatch(self.core.address(to), msg.into(), delivery);
     }
 
+    /// Like [`Self::send`], but returns the message if a lossy link dropped it, so that it can be sent again.
+    #[must_use]
+    pub fn try_send(&mut self, to: Slot, msg: impl Into<M>) -> Option<M> {
+        let delivery = self.core.links.send_datagram(&mut self.core.rng, self.me.slot, to);
+        let msg = msg.into();
+        let lost = (delivery == DeliveryOutcome::Lost).then(|| msg.clone());
+        self.dispatch(self.core.address(to), msg, delivery);
+        lost
+    }
+
     /// Sends on the ordered connection to `to`. Only a partition can drop the message.
     pub fn stream(&mut self, to: Slot, msg: impl Into<M>) {
         let pair = (self.me.slot, to);

@@ -26,6 +26,7 @@ use crate::wire::network_policy_table::PolicyDenial;
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint, RuntimeIn};
 use crate::wire::observer_notes::{Note, RequestLossReason, RequestNote};
 use crate::wire::request_failure::RequestFailure;
+use crate::wire::retransmission::send_packet;
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
@@ -181,6 +182,7 @@ impl TrafficGenerator {
                     balancer.set_draining(machine, leaves);
                 }
             }
+            TrafficIn::Retransmit(packet) => packet.retransmit(cx),
             TrafficIn::SetRate(curve) => {
                 self.client.curve = *curve;
                 self.advance_arrival_countdown(cx.now());
@@ -303,7 +305,7 @@ impl TrafficGenerator {
             pod: None,
             url: self.client.url.clone(),
         };
-        cx.send(machine, RuntimeIn::Dial(Box::new(dial)));
+        send_packet(cx, machine, RuntimeIn::Dial(Box::new(dial)));
     }
 
     /// Forwards a request to the next Service in the chain. Returns false at the end.
@@ -336,7 +338,7 @@ impl TrafficGenerator {
             pod,
             url,
         };
-        cx.send(from, RuntimeIn::Dial(Box::new(dial)));
+        send_packet(cx, from, RuntimeIn::Dial(Box::new(dial)));
         true
     }
 

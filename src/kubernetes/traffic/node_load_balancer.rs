@@ -11,6 +11,7 @@ use crate::api::ObjectKey;
 use crate::kernel::{Purpose, Slot, Span, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::node_machine_messages::{EntryPoint, RuntimeIn};
+use crate::wire::retransmission::send_packet;
 use crate::wire::traffic_client_messages::{TrafficIn, TrafficTimer};
 
 use super::config::Config;
@@ -82,7 +83,7 @@ impl NodeLoadBalancer {
                     self.healthy -= 1;
                 }
             }
-            cx.send(backend.machine, RuntimeIn::CheckHealth(service.clone()));
+            send_packet(cx, backend.machine, RuntimeIn::CheckHealth(service.clone()));
         }
         self.check_timer.arm(cx, config.health_check_interval.max(Span::millis(1)), |ticket| {
             TrafficIn::Timer(TrafficTimer::CheckHealth(ticket)).into()

@@ -26,6 +26,11 @@ crate::texts! {
         MetricsServer { tr: "ölçüm sunucusu (metrics-server)", en: "the metrics server" },
         HostOf { tr: "{name} nesnesinin bulunduğu düğüm", en: "the machine under {name}" },
         Outside { tr: "kümenin dışı", en: "the world outside" },
+        Jitter { tr: "en çok {amount} rastgele gecikme", en: "jitter of up to {amount}" },
+        Loss { tr: "%{amount} paket kaybı", en: "{amount}% packet loss" },
+        Duplicates { tr: "paketlerin %{amount} kadarı yineleniyor", en: "{amount}% of packets duplicated" },
+        Reordering { tr: "paketlerin %{amount} kadarı sırasız", en: "{amount}% of packets reordered" },
+        UnreliableLink { tr: "arıza: ağ güvenilmez hâle geldi: {target}", en: "fault: the network is unreliable: {target}" },
     }
 }
 

@@ -1,8 +1,10 @@
 //! Describes a fault's target in words: `node("n2")` is "n2 adlı düğüm".
 
+use crate::kernel::LinkSpec;
+use crate::scenario::scalar_types::Ratio;
 use crate::scenario::steps::fault_description;
 use crate::simulation_texts::narration::{FaultTargetText, NarrationSummary};
-use crate::simulation_texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang, localize_decimal};
 use crate::wire::{ClusterPart, FaultEffect, FaultKind, FaultSubject};
 
 use super::client_names::client_name;
@@ -18,6 +20,11 @@ pub(super) fn describe_fault(
     let Some(description) = fault_description(kind) else {
         return (LineSeverity::Bad, NarrationSummary::EtcdFull.text(lang).to_owned());
     };
+    // A link that only loses, duplicates or reorders packets is not slow.
+    let is_unreliable = kind == FaultKind::SlowLink
+        && matches!(target, FaultSubject::Link { extra, .. } if extra.latency.is_zero() && extra.jitter.is_zero());
+    let text =
+        if is_unreliable { FaultTargetText::UnreliableLink.pair() } else { description.text };
     let target = if *target == FaultSubject::WholeNetwork {
         FaultTargetText::WholeNetwork.text(lang).to_owned()
     } else if let FaultSubject::Client(name) = target {
@@ -33,7 +40,7 @@ pub(super) fn describe_fault(
         FaultEffect::Mends | FaultEffect::Heals => LineSeverity::Good,
         FaultEffect::Changes => LineSeverity::Act,
     };
-    (tone, description.text.fill(lang, &[("target", &target)]))
+    (tone, text.fill(lang, &[("target", &target)]))
 }
 
 /// Describes the target of a fault or another step.
@@ -46,7 +53,8 @@ pub fn describe_target(target: &FaultSubject, lang: Lang) -> String {
             format!("{} {symbol} {}", describe_side(a, lang), describe_side(b, lang))
         }
         FaultSubject::Link { a, b, extra } => {
-            format!("{} ~ {} (+{})", describe_part(a, lang), describe_part(b, lang), extra.latency)
+            let (a, b) = (describe_part(a, lang), describe_part(b, lang));
+            format!("{a} ~ {b} ({})", describe_link_faults(extra, lang))
         }
         FaultSubject::AllMembers => FaultTargetText::AllMembers.text(lang).to_owned(),
         FaultSubject::Detailed { members, detail } => {
@@ -64,6 +72,27 @@ pub fn describe_target(target: &FaultSubject, lang: Lang) -> String {
         | FaultSubject::File { .. }
         | FaultSubject::Name(_) => target.to_string(),
     }
+}
+
+/// Lists what a fault adds to a link: `+50ms, 1% packet loss`.
+fn describe_link_faults(extra: &LinkSpec, lang: Lang) -> String {
+    let mut faults = Vec::new();
+    if !extra.jitter.is_zero() {
+        faults.push(FaultTargetText::Jitter.fill(lang, &[("amount", extra.jitter.to_string())]));
+    }
+    let rates = [
+        (FaultTargetText::Loss, extra.loss_ppm),
+        (FaultTargetText::Duplicates, extra.duplicate_ppm),
+        (FaultTargetText::Reordering, extra.reorder_ppm),
+    ];
+    for (key, ppm) in rates.into_iter().filter(|(_, ppm)| *ppm > 0) {
+        let percent = localize_decimal(lang, &Ratio(ppm.saturating_mul(100)).to_string());
+        faults.push(key.fill(lang, &[("amount", percent)]));
+    }
+    if !extra.latency.is_zero() || faults.is_empty() {
+        faults.insert(0, format!("+{}", extra.latency));
+    }
+    faults.join(", ")
 }
 
 fn describe_side(parts: &[ClusterPart], lang: Lang) -> String {
@@ -100,6 +129,7 @@ fn describe_part(part: &ClusterPart, lang: Lang) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::kernel::Span;
     use crate::wire::Election;
 
     #[test]
@@ -120,6 +150,25 @@ mod tests {
         let cut = FaultSubject::Partition { a, b: vec![ClusterPart::Outside], one_way: false };
         assert_eq!(cut.to_string(), "zone(\"a\"), etcd(1) -/- outside");
         assert_eq!(describe_target(&cut, Lang::En), "zone a, member etcd-1 ✂ the world outside");
+    }
+
+    #[test]
+    fn degraded_link_is_described_by_what_it_does() {
+        let describe = |extra, lang| {
+            let link =
+                FaultSubject::Link { a: ClusterPart::Etcd(1), b: ClusterPart::Outside, extra };
+            describe_fault(FaultKind::SlowLink, &link, lang).1
+        };
+        let slow = LinkSpec::clean(Span::millis(200), Span::ZERO);
+        assert_eq!(describe(slow, Lang::Tr), "arıza: ağ yavaşladı: etcd-1 ~ kümenin dışı (+200ms)");
+
+        let lossy = LinkSpec { latency: Span::ZERO, loss_ppm: 5_000, ..slow };
+        let expected = "arıza: ağ güvenilmez hâle geldi: etcd-1 ~ kümenin dışı (%0,5 paket kaybı)";
+        assert_eq!(describe(lossy, Lang::Tr), expected);
+
+        let jittery = LinkSpec { jitter: Span::millis(20), ..lossy };
+        let expected = "fault: the network is slow: member etcd-1 ~ the world outside (jitter of up to 20ms, 0.5% packet loss)";
+        assert_eq!(describe(jittery, Lang::En), expected);
     }
 
     #[test]

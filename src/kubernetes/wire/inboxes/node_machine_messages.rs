@@ -22,6 +22,7 @@ use crate::gateway_routing_table::GatewayTable;
 use crate::ingress_routing_table::{IngressTable, Url};
 use crate::network_policy_table::{ConnectionSource, NetworkPolicyTable};
 use crate::pod_api_calls::{InformerGroup, ListOutcome};
+use crate::retransmission::LostPacket;
 
 pub use app_model::{AppModel, AppModelOverrides};
 
@@ -52,6 +53,8 @@ pub enum RuntimeIn {
     Listed(ContainerId, InformerGroup, ListOutcome),
     /// A message about the processes or files inside a container.
     Process(Box<crate::process_messages::ProcessMessage>),
+    /// The retransmission timeout of a packet that this machine sent has passed.
+    Retransmit(Box<LostPacket>),
     /// Injects or clears a fault.
     Fault(Box<RuntimeFault>),
     Timer(RuntimeTimer),
@@ -323,6 +326,7 @@ impl RuntimeIn {
             RuntimeIn::CheckHealth(_) => "CheckHealth",
             RuntimeIn::NodeChanged { .. } => "NodeChanged",
             RuntimeIn::Listed(..) => "Listed",
+            RuntimeIn::Retransmit(_) => "Retransmit",
             RuntimeIn::Fault(_) => "Fault",
             RuntimeIn::Timer(_) => "Timer",
         }
@@ -344,6 +348,7 @@ impl RuntimeIn {
             RuntimeIn::Query(query) => digest.fold(query.dial.request << 8 | 0xa5),
             RuntimeIn::Resolved(query) => digest.fold(query.dial.request << 8 | 0xa6),
             RuntimeIn::Review(review) => review.digest(digest),
+            RuntimeIn::Retransmit(packet) => packet.digest(digest),
             RuntimeIn::CheckHealth(_) => digest.fold(0xa4),
             RuntimeIn::NodeChanged { is_deleted } => {
                 digest.fold(u64::from(*is_deleted) << 8 | 0xa8)

@@ -9,6 +9,7 @@ use crate::ingress_routing_table::MatchedRoute;
 use crate::network_policy_table::PolicyDenial;
 use crate::observer_notes::RequestLossReason;
 use crate::request_failure::RequestFailure;
+use crate::retransmission::LostPacket;
 
 /// A message to a client of Services.
 #[derive(Clone, Debug)]
@@ -58,6 +59,8 @@ pub enum TrafficIn {
         machine: Slot,
         leaves: bool,
     },
+    /// The retransmission timeout of a packet that this client sent has passed.
+    Retransmit(Box<LostPacket>),
     /// Sets the request rate. Injected by the simulation.
     SetRate(Box<RateCurve>),
     Timer(TrafficTimer),
@@ -150,6 +153,7 @@ impl TrafficIn {
             TrafficIn::Resolving { .. } => "Resolving",
             TrafficIn::Led { .. } => "Led",
             TrafficIn::Healthy { .. } => "Healthy",
+            TrafficIn::Retransmit(_) => "Retransmit",
             TrafficIn::Leaves { leaves: true, .. } => "NodeLeaves",
             TrafficIn::Leaves { leaves: false, .. } => "NodeStays",
             TrafficIn::SetRate(_) => "SetRate",
@@ -164,6 +168,7 @@ impl TrafficIn {
             TrafficIn::Served { request } => request << 4 | 2,
             TrafficIn::Refused { request, why, .. } => request << 8 | digest_code(*why) << 4 | 3,
             TrafficIn::SetRate(curve) => curve.at(Span::ZERO) << 4 | 4,
+            TrafficIn::Retransmit(packet) => return packet.digest(digest),
             TrafficIn::Healthy { balanced } => u64::from(*balanced) << 4 | 5,
             TrafficIn::Timer(TrafficTimer::Arrival(_)) => 6,
             TrafficIn::Timer(TrafficTimer::Timeout(_)) => 7,

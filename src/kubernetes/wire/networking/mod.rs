@@ -18,3 +18,4 @@ pub mod network_messages;
 pub mod network_policy_table;
 pub mod pod_network_routes;
 pub mod request_hop;
+pub mod retransmission;

@@ -13,6 +13,7 @@ use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::endpoint_selection::EndpointSelection;
 use crate::runtime::Runtime;
+use crate::wire::retransmission::send_packet;
 
 /// External clients get addresses in the documentation range 198.51.100.0/24.
 /// Source: RFC 5737.
@@ -117,7 +118,7 @@ impl Runtime {
         (client, request): (Slot, u64),
         denial: PolicyDenial,
     ) {
-        cx.send(client, TrafficIn::Barred { request, by: Box::new(denial) });
+        send_packet(cx, client, TrafficIn::Barred { request, by: Box::new(denial) });
     }
 }
 

@@ -123,6 +123,7 @@ crate::texts! {
         Scarce { tr: "{from}, {whom} belleği ve diski denetleme zamanını hatırlattı.", en: "{from} told {whom} that it is time to check memory and disk." },
         NoRuntime { tr: "{from}, {whom} yanıt veremedi: çalışma zamanı ayakta değil.", en: "{from} could not answer {whom}: the container runtime does not run." },
         HungRuntime { tr: "{from}, {whom} yanıt vermedi: çalışma zamanı donmuş.", en: "{from} did not answer {whom}: the container runtime is frozen." },
+        Retransmit { tr: "{from}, ağda kaybolan bir paketi yeniden gönderdi.", en: "{from} sent a packet again that the network had lost." },
         RuntimeBack { tr: "{from}, {whom} çalışma zamanının yeniden ayakta olduğunu bildirdi.", en: "{from} told {whom} that the container runtime works again." },
         PowerOff { tr: "{from}, {whom} kapanmak üzere olduğunu bildirdi.", en: "{from} told {whom} that it is shutting down." },
         Struck { tr: "Senaryonun bir adımı {whom} uygulandı.", en: "A step of the scenario hit {whom}." },

@@ -140,6 +140,7 @@ const MESSAGE_SENTENCES: &[(&str, StepDescriptionText)] = &[
     ("RuntimeUnavailable", StepDescriptionText::NoRuntime),
     ("RuntimeUnresponsive", StepDescriptionText::HungRuntime),
     ("RuntimeAvailable", StepDescriptionText::RuntimeBack),
+    ("Retransmit", StepDescriptionText::Retransmit),
     ("PrepareForShutdown", StepDescriptionText::PowerOff),
     ("Fault", StepDescriptionText::Struck),
     ("Rules", StepDescriptionText::Rules),
