@@ -23,6 +23,7 @@
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
 //! | `network_dispatch` | delivery of the requests of commands and outside clients |
+//! | `etcd_voters` | the members that count toward etcd's quorum |
 //! | `queries` | read-only queries over the cluster |
 //! | `rest_layer_accessors` | read access for the REST layer: etcd revisions, API servers, metrics |
 //! | `external_apiserver_access` | the API servers, for clients outside the simulation |
@@ -56,6 +57,7 @@ mod container_processes;
 mod control_plane_pods;
 mod dns_lookup_shortcut;
 mod etcd_data;
+mod etcd_voters;
 mod external_apiserver_access;
 mod kubeadm;
 mod kubernetes_versions;
@@ -77,6 +79,7 @@ pub use crate::controllers::WallClock;
 pub use actor_builder::{BuildError, build};
 pub use actor_directory::{ActorCounts, ActorRole, ClusterMachine, Directory};
 pub use etcd_data::Backup;
+pub use etcd_voters::EtcdVoters;
 pub use kubeadm::{SYSTEM_PODS, kube_system_objects};
 pub use kubernetes_versions::{CHANGED_DEFAULTS, ChangedDefault, KubernetesVersion};
 pub use message_dispatch::Cluster;

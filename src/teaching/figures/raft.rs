@@ -42,6 +42,7 @@ pub(super) const fn role_style(role: EtcdMemberState) -> (StatusColor, PictureLa
         EtcdMemberState::Leader => (StatusColor::Healthy, PictureLabel::Leader),
         EtcdMemberState::Follower => (StatusColor::Plain, PictureLabel::Follower),
         EtcdMemberState::Learner => (StatusColor::Starting, PictureLabel::Learner),
+        EtcdMemberState::Unstarted => (StatusColor::Off, PictureLabel::Unstarted),
         EtcdMemberState::Removed => (StatusColor::Off, PictureLabel::Removed),
         EtcdMemberState::Candidate => (StatusColor::Warning, PictureLabel::Candidate),
         EtcdMemberState::Dead => (StatusColor::Lost, PictureLabel::Dead),

@@ -20,19 +20,27 @@ pub enum EtcdMemberState {
     Dead,
     /// The process is frozen.
     Frozen,
+    /// The member was added as a voter and has never started.
+    Unstarted,
 }
 
 impl EtcdMemberState {
-    /// Whether the member is dead, frozen or removed.
+    /// Whether the member is dead, frozen, removed or not started.
     pub const fn is_down(self) -> bool {
-        matches!(self, EtcdMemberState::Dead | EtcdMemberState::Frozen | EtcdMemberState::Removed)
+        matches!(
+            self,
+            EtcdMemberState::Dead
+                | EtcdMemberState::Frozen
+                | EtcdMemberState::Removed
+                | EtcdMemberState::Unstarted
+        )
     }
 }
 
 /// An etcd member as shown in the picture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EtcdMemberView {
-    /// The member's process.
+    /// The member's process, or etcd as a whole if the member has none.
     pub target: Target,
     /// The name of the member.
     pub name: Str,

@@ -386,7 +386,8 @@ impl ClusterPicture {
         targets.extend(self.waiting.iter().map(|pod| &pod.target));
         targets.extend(self.short.iter().map(|shortage| &shortage.target));
         targets.extend(self.ailing.iter().map(|pod| &pod.target));
-        targets.extend(self.etcd.iter().map(|member| &member.target));
+        let members = self.etcd.iter().map(|member| &member.target);
+        targets.extend(members.filter(|target| matches!(target, Target::Process(_))));
         targets.extend(self.log.iter().map(|entry| &entry.target));
         let programs = match &self.layer {
             Layer::Components(components) => {

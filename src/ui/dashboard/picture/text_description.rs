@@ -41,6 +41,7 @@ pub(crate) fn member_state_label(state: EtcdMemberState, lang: Lang) -> &'static
         EtcdMemberState::Leader => PictureLabel::Leader,
         EtcdMemberState::Follower => PictureLabel::Follower,
         EtcdMemberState::Learner => PictureLabel::Learner,
+        EtcdMemberState::Unstarted => PictureLabel::Unstarted,
         EtcdMemberState::Removed => PictureLabel::Removed,
         EtcdMemberState::Candidate => PictureLabel::Candidate,
         EtcdMemberState::Dead => PictureLabel::Dead,

@@ -21,7 +21,10 @@ use crate::ui_texts::dashboard::views::election::{ElectionPartText, ElectionStep
 use super::elections::rows::{build_rows, index_of};
 use super::elections::{Election, lease, logs, waiting, writes};
 use super::headline;
-use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
+use super::map::{
+    current_leader, is_partitioned, last_step_sentence, member_role, recent_events,
+    voters_without_process,
+};
 
 /// An upper bound on a message's transit time, except on slow links.
 const LOOKAHEAD: Span = Span::millis(20);
@@ -115,7 +118,7 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         }
     };
     let mut picture = ElectionPicture {
-        majority: world.etcd().next().map_or(0, |member| member.node().voters().majority()),
+        majority: world.etcd_voters().majority(),
         columns: logs::log_columns(cx, &rows),
         rows,
         is_recent,
@@ -139,8 +142,15 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         }
         if seat.standing == EtcdMemberState::Candidate {
             seat.ballots = voters.iter().map(|voter| candidate_mark(member, *voter)).collect();
+            seat.ballots.extend(voters_without_process(cx).iter().map(|_| VoteMark::Missing));
         } else if is_recent && election.phase.winner == Some(index) && !seat.standing.is_down() {
             seat.ballots = voters.iter().map(|voter| winner_mark(&picture.rows, *voter)).collect();
+            // A voter without a process has no seat, and may have been added only after the election.
+            let win = picture.rows.iter().rfind(|row| row.step == ElectionStep::Won);
+            let victory =
+                win.and_then(|row| cx.seen.elections.victory(row.at, member.node().term()));
+            let count = victory.map_or(0, |victory| victory.voter_count);
+            seat.ballots.resize(count.max(voters.len()), VoteMark::Missing);
         }
         picture.seats.push(seat);
     }
@@ -246,12 +256,18 @@ pub(super) fn build_headline(
     let voters = picture.seats.iter().filter(|member| {
         !matches!(member.standing, EtcdMemberState::Learner | EtcdMemberState::Removed)
     });
-    let all = voters.clone().count();
+    let unstarted = voters_without_process(cx);
+    let all = voters.clone().count() + unstarted.len();
     let alive = voters.filter(|member| !member.standing.is_down()).count();
     if alive < picture.majority.min(all) {
         let args = [("alive", alive.to_string()), ("all", all.to_string())];
         let summary = PictureHeadline::NoMajority.fill(lang, &args);
-        return headline::new(summary, PictureHeadline::NoMajorityMore.text(lang));
+        let detail = if unstarted.is_empty() {
+            PictureHeadline::NoMajorityMore
+        } else {
+            PictureHeadline::UnstartedMore
+        };
+        return headline::new(summary, detail.fill(lang, &[("names", unstarted.join(", "))]));
     }
     let subject = picture.headline_member().filter(|member| !member.standing.is_down());
     let (summary, detail) = match subject {

@@ -231,6 +231,9 @@ fn status_text(
         _ if member.display_role == EtcdMemberState::Removed => {
             (Role::Faint, RaftViewText::Removed)
         }
+        _ if member.display_role == EtcdMemberState::Unstarted => {
+            (Role::Bad, RaftViewText::Unstarted)
+        }
         _ if member.display_role == EtcdMemberState::Learner => {
             (Role::Follower, RaftViewText::Learner)
         }
@@ -419,10 +422,14 @@ fn log_entry_text(
 /// Shows the quorum and the time spent without a leader.
 fn quorum_summary(cx: &ViewContext<'_>, members: &[MemberSnapshot]) -> Vec<(String, Text)> {
     let (lang, metrics) = (cx.lang, &cx.seen.metrics);
-    let majority = members.first().map_or(0, |member| member.majority);
-    let alive = members.iter().filter(|member| member.is_running()).count();
+    let voters = cx.run.sim().world().etcd_voters();
+    let majority = voters.majority();
+    let alive = members
+        .iter()
+        .filter(|member| member.is_running() && voters.started.contains(&member.slot))
+        .count();
     let args = [
-        ("voters", members.len().to_string()),
+        ("voters", voters.count().to_string()),
         ("majority", majority.to_string()),
         ("alive", alive.to_string()),
     ];

@@ -41,6 +41,7 @@ crate::texts! {
         PreCandidate { tr: "ön aday", en: "pre-candidate" },
         Learner { tr: "öğrenci", en: "learner" },
         Removed { tr: "çıkarıldı", en: "removed" },
+        Unstarted { tr: "başlatılmadı", en: "unstarted" },
         Follower { tr: "takipçi", en: "follower" },
         Crashed { tr: "çöktü", en: "crashed" },
         Stopped { tr: "durduruldu", en: "stopped" },

@@ -2,7 +2,7 @@
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Pod};
-use crate::cluster::{ActorRole, ElectionGroup};
+use crate::cluster::{ActorRole, ElectionGroup, EtcdVoters};
 use crate::kernel::{ActorState, Slot, Span};
 use crate::observe::FactId;
 use crate::runner::{ControlPlaneOutage, control_plane_outage};
@@ -63,15 +63,14 @@ impl Explainer<'_> {
         self.run.sim().world().leader(group, |slot| self.is_running(slot))
     }
 
-    /// The etcd members that vote, according to the member that has applied the most entries.
+    /// The etcd members that vote and have a process. A quorum is a majority of [`Self::all_voters`].
     pub(crate) fn voters(&self) -> Vec<Slot> {
-        let nodes = || self.run.sim().world().etcd().map(crate::etcd::Member::node);
-        let voters = nodes().max_by_key(|node| node.applied_index()).map(|node| node.voters());
-        let voters = voters.filter(|voters| !voters.ids().is_empty());
-        let members = self.members(ElectionGroup::Etcd).into_iter().zip(nodes());
-        let voting =
-            members.filter(|(_, node)| voters.is_none_or(|voters| voters.contains(node.id())));
-        voting.map(|(slot, _)| slot).collect()
+        self.all_voters().started
+    }
+
+    /// The etcd members that vote, including those that were added and have never started.
+    pub(crate) fn all_voters(&self) -> EtcdVoters {
+        self.run.sim().world().etcd_voters()
     }
 
     fn stopped_processes(&self, slots: &[Slot]) -> Vec<Finding> {
@@ -95,9 +94,9 @@ impl Explainer<'_> {
         let condition = match self.observation.directory.role(slot) {
             Some(ActorRole::ApiServer(_)) => Condition::ApiServerDown(slot),
             Some(ActorRole::Etcd(_)) => {
-                let voters = self.voters();
-                let alive = voters.iter().filter(|slot| self.is_running(**slot)).count();
-                Condition::MemberDown { spare: alive.saturating_sub(voters.len() / 2) }
+                let voters = self.all_voters();
+                let alive = voters.started.iter().filter(|slot| self.is_running(**slot)).count();
+                Condition::MemberDown { spare: alive.saturating_sub(voters.count() / 2) }
             }
             _ => Condition::Other,
         };
@@ -133,23 +132,28 @@ impl Explainer<'_> {
 
     /// Reports that the largest group of etcd's members that can work together is no majority.
     pub(crate) fn lost_quorum(&self) -> Option<Finding> {
-        let (links, voters) = (self.run.sim().links(), self.voters());
-        let running = || voters.iter().filter(|slot| self.is_running(**slot));
+        let (links, voters) = (self.run.sim().links(), self.all_voters());
+        let running = || voters.started.iter().filter(|slot| self.is_running(**slot));
         let reachable = |from: &Slot| running().filter(|to| !links.severs(*from, **to)).count();
-        let (alive, quorum) = (running().map(reachable).max().unwrap_or(0), voters.len() / 2 + 1);
-        if voters.is_empty() || alive >= quorum {
+        let (alive, quorum) = (running().map(reachable).max().unwrap_or(0), voters.majority());
+        if voters.count() == 0 || alive >= quorum {
             return None;
         }
-        let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
-        let problems = self.member_problems();
+        let args: Args<'_> = &[("alive", &alive), ("all", &voters.count()), ("quorum", &quorum)];
+        let mut problems = self.member_problems();
+        for number in &voters.unstarted {
+            let name = format!("etcd-{number}");
+            problems
+                .push(self.problem(ControlPlaneDiagnosis::NotStartedYet, &[("process", &name)]));
+        }
         // A slow member still votes, and a member that fails after the quorum is lost does not cause that.
         let absent = problems.iter().filter(|one| !matches!(one.condition, Condition::SlowDisk(_)));
-        let recorded = earliest_causes(absent, voters.len() - quorum + 1);
+        let recorded = earliest_causes(absent, voters.count() - quorum + 1);
         let latest_fault = || problems.iter().filter_map(|problem| problem.cause).max();
         let cause = recorded.iter().max().copied().or_else(latest_fault);
         let finding = self.problem(ControlPlaneDiagnosis::NoQuorum, args);
         let finding = finding.caused_by(cause).recorded(recorded).because(problems);
-        Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }))
+        Some(finding.classified(Condition::NoQuorum { alive, voters: voters.count() }))
     }
 
     fn etcd_outage(&self) -> Option<Finding> {
@@ -406,11 +410,9 @@ impl Explainer<'_> {
             if is_etcd { self.member_problems() } else { self.stopped_processes(&members) };
         let leader = self.leader(group).filter(|_| outage.is_none()).map(|slot| {
             let process = self.observation.directory.name(slot);
-            let args: Args<'_> = &[
-                ("process", &process),
-                ("quorum", &(members.len() / 2 + 1)),
-                ("all", &members.len()),
-            ];
+            let all = if is_etcd { self.all_voters().count() } else { members.len() };
+            let args: Args<'_> =
+                &[("process", &process), ("quorum", &(all / 2 + 1)), ("all", &all)];
             self.remark(
                 if is_etcd {
                     ControlPlaneDiagnosis::HasQuorum

@@ -81,8 +81,8 @@ impl<'r> Explainer<'r> {
         process: Slot,
         last_write: Option<SimTime>,
     ) -> Vec<Finding> {
-        let (voters, leader) = (self.voters(), self.leader(ElectionGroup::Etcd));
-        let faulty = voters.iter().filter_map(|slot| {
+        let (voters, leader) = (self.all_voters(), self.leader(ElectionGroup::Etcd));
+        let faulty = voters.started.iter().filter_map(|slot| {
             let (problem, fsync) =
                 (self.process_problem(*slot)?, self.member(*slot)?.disk().fsync());
             let is_harmless =
@@ -90,7 +90,7 @@ impl<'r> Explainer<'r> {
             (!is_harmless).then_some((*slot, problem))
         });
         let faulty: Vec<(Slot, Finding)> = faulty.collect();
-        let is_needed = faulty.len() * 2 >= voters.len();
+        let is_needed = voters.started.len() - faulty.len() < voters.majority();
         let delaying = faulty.into_iter().filter(|(slot, problem)| {
             // A successful write after a member's failure shows that the process does not depend on that member. This
             // does not hold for a slow disk, with which some writes still succeed.

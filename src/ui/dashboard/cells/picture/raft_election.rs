@@ -308,7 +308,8 @@ fn draw_ballots(
 fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionMember)> {
     let mut rows: Vec<(String, &ElectionMember)> = Vec::new();
     let has_log = |member: &&ElectionMember| {
-        election.shows_logs() && member.standing != EtcdMemberState::Removed
+        election.shows_logs()
+            && !matches!(member.standing, EtcdMemberState::Removed | EtcdMemberState::Unstarted)
     };
     for member in election.seats.iter().filter(has_log) {
         let is_equal = |other: &ElectionMember| {

@@ -70,6 +70,7 @@ pub(super) const fn member_icon(state: EtcdMemberState) -> (&'static str, Tint) 
         EtcdMemberState::Follower => ("●", Tint::Quiet),
         EtcdMemberState::Learner => ("○", Tint::Quiet),
         EtcdMemberState::Removed => ("·", Tint::Quiet),
+        EtcdMemberState::Unstarted => ("○", Tint::Lost),
         EtcdMemberState::Candidate => ("◆", Tint::Wait),
         EtcdMemberState::Dead => ("✖", Tint::Lost),
         EtcdMemberState::Frozen => ("❚", Tint::Wait),

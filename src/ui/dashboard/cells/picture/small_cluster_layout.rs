@@ -269,6 +269,7 @@ fn draw_etcd_members(
             EtcdMemberState::Leader => (PictureLabel::Leader, Tint::Rest),
             EtcdMemberState::Follower => (PictureLabel::Follower, Tint::Rest),
             EtcdMemberState::Learner => (PictureLabel::Learner, Tint::Rest),
+            EtcdMemberState::Unstarted => (PictureLabel::Unstarted, Tint::Lost),
             EtcdMemberState::Removed => (PictureLabel::Removed, Tint::Quiet),
             EtcdMemberState::Candidate => (PictureLabel::Candidate, Tint::Wait),
             EtcdMemberState::Dead => (PictureLabel::Dead, Tint::Lost),

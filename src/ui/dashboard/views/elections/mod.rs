@@ -116,13 +116,12 @@ impl<'a> Election<'a> {
 
     /// Whether the election is undecided, and a running member can reach a majority of etcd to decide it.
     pub(crate) fn can_be_won(&self, run: &Run) -> bool {
-        let (sim, directory) = (run.sim(), run.sim().world().directory());
+        let (sim, voters) = (run.sim(), run.sim().world().etcd_voters());
         let is_running = |slot: &Slot| sim.state(*slot) == ActorState::Running;
-        let members = directory.counts().etcd_members;
-        let etcd = (0..members).map(|number| directory.slot(ActorRole::Etcd(number)));
         let reaches_majority = |slot: &Slot| {
             let is_reachable = |other: &Slot| other == slot || !sim.links().severs(*slot, *other);
-            etcd.clone().filter(is_running).filter(is_reachable).count() * 2 > members as usize
+            voters.started.iter().copied().filter(is_running).filter(is_reachable).count()
+                >= voters.majority()
         };
         self.phase.ended.is_none()
             && self.slots.len() > 1

@@ -355,7 +355,9 @@ impl RowBuilder<'_, '_> {
                 ballots.push((voter, VoteMark::Refused));
             }
         }
-        let (names, all) = (self.names(counted.iter().copied()), self.voters.len());
+        let names = self.names(counted.iter().copied());
+        let victory = self.cx.seen.elections.victory(event.at, term);
+        let all = victory.map_or(self.voters.len(), |victory| victory.voter_count);
         let draft = self.push((event.at, event.member), Step::Won, None);
         draft.with("votes", counted.len()).with("all", all).with("other", names);
         draft.row.ballots = ballots;

@@ -1,17 +1,20 @@
 //! Collects the state of etcd's members, and whether writes are possible.
 
+use crate::api::Str;
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::is_process_running;
+use crate::dashboard::views::why::component_target;
 use crate::kernel::{ActorState, Slot};
-use crate::raft::{Role as RaftRole, VoterSet};
+use crate::raft::Role as RaftRole;
+use crate::wire::etcd::member_number;
 
 /// The actual state of each etcd member.
 pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
     let (world, directory) = (cx.run.sim().world(), &cx.seen.directory);
-    let leader = current_leader(cx);
+    let (leader, voters) = (current_leader(cx), world.etcd_voters());
     let member = |(number, index): (u32, usize)| {
         let member = world.etcd_member(index)?;
         let slot = directory.slot(ActorRole::Etcd(number));
@@ -22,12 +25,22 @@ pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView>
             name: directory.name(slot),
             standing,
             is_deposed: standing == EtcdMemberState::Leader && leader != Some(slot),
-            votes: current_voters(cx).is_none_or(|voters| voters.contains(member.node().id())),
+            votes: standing == EtcdMemberState::Unstarted || voters.started.contains(&slot),
             is_cut: is_partitioned(cx, slot),
             is_slow: member.disk().fsync() != member.config().fsync,
         })
     };
-    (0..).zip(0..world.etcd().len()).filter_map(member).collect()
+    let unstarted = |name| EtcdMemberView {
+        target: component_target("etcd"),
+        name,
+        standing: EtcdMemberState::Unstarted,
+        is_deposed: false,
+        votes: true,
+        is_cut: false,
+        is_slow: false,
+    };
+    let members = (0..).zip(0..world.etcd().len()).filter_map(member);
+    members.chain(voters_without_process(cx).into_iter().map(unstarted)).collect()
 }
 
 /// The live leader with the highest term.
@@ -47,11 +60,14 @@ pub(in crate::dashboard::views) fn is_partitioned(cx: &ViewContext<'_>, slot: Sl
     is_process_running(cx, slot) && others.filter(is_severed).count() * 2 >= total as usize
 }
 
-/// The cluster membership according to the member with the highest applied index.
-fn current_voters<'s>(cx: &ViewContext<'s>) -> Option<&'s VoterSet> {
-    let nodes = cx.run.sim().world().etcd().map(crate::etcd::Member::node);
-    let newest = nodes.max_by_key(|node| node.applied_index())?;
-    Some(newest.voters()).filter(|voters| !voters.ids().is_empty())
+/// The names of the voters that were added and have never started, and that replace no member of the scenario.
+pub(in crate::dashboard::views) fn voters_without_process(cx: &ViewContext<'_>) -> Vec<Str> {
+    let processes = u64::from(cx.seen.directory.counts().etcd_members);
+    let unstarted = cx.run.sim().world().etcd_voters().unstarted.into_iter();
+    unstarted
+        .filter(|number| *number > processes)
+        .map(|number| format!("etcd-{number}").into())
+        .collect()
 }
 
 /// The role to display for a member. If several members claim leadership, only `leader` is shown as the
@@ -61,7 +77,12 @@ pub(in crate::dashboard::views) fn member_role(
     (slot, member): (Slot, &crate::etcd::Member),
     leader: Option<Slot>,
 ) -> EtcdMemberState {
-    let (id, voters) = (member.node().id(), current_voters(cx));
+    let world = cx.run.sim().world();
+    let (id, voters) = (member.node().id(), world.etcd_membership());
+    // A member that is removed and added again has a new ID, which its process gets only when it starts.
+    if world.etcd_voters().unstarted.contains(&member_number(id.0)) {
+        return EtcdMemberState::Unstarted;
+    }
     match (cx.run.sim().state(slot), member.node().role()) {
         _ if voters.is_some_and(|voters| !voters.is_member(id)) => EtcdMemberState::Removed,
         (ActorState::Running, _) if voters.is_some_and(|voters| !voters.contains(id)) => {
