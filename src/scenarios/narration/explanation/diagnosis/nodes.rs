@@ -80,7 +80,8 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
         ActorState::Paused => return Some(MachineFault::KubeletFrozen),
         ActorState::Running => {}
     }
-    match if is_untouched() { None } else { sim.world().daemon_state(runtime) } {
+    let daemon = if is_untouched() { None } else { sim.world().daemon_state(runtime) };
+    match daemon {
         Some(DaemonState::Stopped) => Some(MachineFault::RuntimeDead),
         Some(DaemonState::Hung) => Some(MachineFault::RuntimeFrozen),
         Some(DaemonState::Running) | None => {
