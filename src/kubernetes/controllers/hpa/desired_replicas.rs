@@ -159,6 +159,8 @@ pub fn decide_without_metrics(decision: &mut ScaleDecision, now: Time) -> Option
     } else {
         return None;
     }
+    // Source: as above, `reconcileAutoscaler` passes no metric statuses to `setStatus` in these cases.
+    decision.scaler.status.current_metrics.clear();
     Some(())
 }
 

@@ -218,6 +218,22 @@ fn replica_bounds_apply_without_metrics() {
 }
 
 #[test]
+fn target_that_was_scaled_to_zero_has_no_current_metrics() {
+    let metric_count = |harness: &Harness| {
+        let scaler = harness.get::<HorizontalPodAutoscaler>(&default_namespace_key("web"));
+        scaler.map(|scaler| scaler.status.current_metrics.len())
+    };
+    let mut harness = harness_with_hpa(3);
+    set_pods(&mut harness, 3, 500);
+    harness.advance_clock(Span::secs(16));
+    assert_eq!(metric_count(&harness), Some(1));
+
+    harness.modify::<Deployment>(&default_namespace_key("web"), |web| web.spec.replicas = 0);
+    harness.advance_clock(Span::secs(16));
+    assert_eq!(metric_count(&harness), Some(0));
+}
+
+#[test]
 fn target_in_another_api_group_is_not_scaled() {
     let mut harness = harness_with_hpa(3);
     set_pods(&mut harness, 3, 500);
