@@ -141,3 +141,23 @@ fn orders_fail_at_the_first_inner_service_that_loses_them() {
     let text = transcript("leader-election", &format!("g 48 enter K {typed} enter esc g 57 enter"));
     assert!(text.contains("breaks at backend") && !text.contains("fail at database"), "{text}");
 }
+
+#[test]
+fn orders_fail_at_the_frontend_only_if_it_loses_them() {
+    for (fault, hop) in [("not_ready", "database"), ("hang", "frontend")] {
+        let line =
+            format!("g 200 enter : do space {fault}(\"deployment/frontend\") enter g 206 enter");
+        let text = transcript("node-failure", &line);
+        assert!(text.contains(&format!("breaks at {hop}")), "{fault}: {text}");
+    }
+}
+
+#[test]
+fn deleted_quota_forbids_no_pod() {
+    let typed = |command: &str| format!("K {} enter esc", command.replace(' ', " space "));
+    let create = typed("kubectl create quota few --hard=pods=7");
+    let delete = typed("kubectl delete quota few");
+    let line = format!("g 50 enter {create} g 125 enter {delete} g 135 enter");
+    let text = transcript("leader-election", &line);
+    assert!(text.contains("backend pods wait for their controller to try again"), "{text}");
+}

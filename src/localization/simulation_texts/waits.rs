@@ -54,6 +54,7 @@ crate::texts! {
         Because { tr: "çünkü", en: "because" },
         Besides { tr: "ayrıca", en: "and" },
         After { tr: "öncesi:", en: "after" },
+        Later { tr: "sonra:", en: "later:" },
         Votes { tr: "{term} numaralı dönemde {process} şu üyelerin oyunu aldı: {voters} ({all} üyeden {votes:possessive}) ¦ all=1: {term} numaralı dönemde {process} tek üyeydi; kendi oyu yetti", en: "in term {term}, {process} got the votes of {voters} ({votes} of {all})" },
         Transfer { tr: "önceki lider, liderliği {process} üyesine devretti", en: "the previous leader transferred the leadership to {process}" },
         RefusedVote { tr: "{voter}, {candidate} üyesine {term} numaralı dönem için oy vermedi: {reason}", en: "{voter} refused {candidate} its vote for term {term}: {reason}" },

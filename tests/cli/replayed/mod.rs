@@ -4,6 +4,7 @@
 mod causes;
 mod diagnoses;
 mod history;
+mod later_steps;
 mod random_faults;
 mod reason_checks;
 mod recorded_causes;

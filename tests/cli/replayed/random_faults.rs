@@ -142,14 +142,18 @@ fn confirm_causes(scenario: &Scenario, report: &Value) -> BTreeSet<u64> {
                 scenario.steps.iter().map(|(at, _)| scenario.without_step(&json!(at * 1_000_000)));
             assert!(others.all(|changed| fails(&changed)), "{cause}\n{scenario:?}");
         }
-        for step in items(&cause["steps"]) {
-            let changed = scenario.without_step(&step["at_ns"]);
-            if fails(&changed) {
-                let object =
-                    cause["object"].as_str().unwrap_or_else(|| panic!("{cause}\n{scenario:?}"));
-                let fields = [scenario, &changed].map(|one| problem_fields(one, object));
-                assert_ne!(fields[0], fields[1], "{cause}\n{scenario:?}");
-            }
+        let steps = items(&cause["steps"]);
+        for (index, step) in steps.iter().enumerate() {
+            let matters_in = |scenario: &Scenario| {
+                let changed = scenario.without_step(&step["at_ns"]);
+                let fields =
+                    |one| problem_fields(one, cause["object"].as_str().expect("an object"));
+                !fails(&changed) || fields(scenario) != fields(&changed)
+            };
+            // The step that began a problem may be hidden by the later causes.
+            let later = steps[index + 1..].iter();
+            let alone = later.fold(scenario.clone(), |rest, one| rest.without_step(&one["at_ns"]));
+            assert!(matters_in(scenario) || matters_in(&alone), "{cause}\n{scenario:?}");
             blamed.insert(step["at_ns"].as_u64().unwrap() / 1_000_000_000);
         }
     }

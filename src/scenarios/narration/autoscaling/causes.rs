@@ -64,8 +64,8 @@ pub fn describe_decision(
     (lines, cause.and_then(|change| change.fact))
 }
 
-/// Splits consecutive rescales before each one that a new change set off. A rescale without a change of its own
-/// continues the previous one.
+/// Splits consecutive rescales before each one that another metric decided or a new change set off. Any other
+/// rescale continues the previous one.
 pub(crate) fn split_by_cause<'s, 'd>(
     run: &Run,
     scaler: &HorizontalPodAutoscaler,
@@ -75,6 +75,11 @@ pub(crate) fn split_by_cause<'s, 'd>(
     let mut first = 0;
     let mut first_fact = None;
     for (index, decision) in rescales.iter().enumerate() {
+        let metric = |decision: &ScalingDecision| decision.formula.map(|(metric, _)| metric);
+        if metric(decision) != metric(rescales[first]) {
+            parts.push(&rescales[first..index]);
+            first = index;
+        }
         let (_, Some(change)) = explain_decision(run, scaler, decision, Lang::En) else { continue };
         // A client's own curve has no fact, so its changes are told apart by their start.
         let is_new =

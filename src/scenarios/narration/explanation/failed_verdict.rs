@@ -10,6 +10,7 @@ use crate::runner::{
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{LeaderPredicate, Predicate};
 use crate::scenario::expect::requests::Requests;
+use crate::scenario::expectation_subjects::subject_of;
 use crate::scenario::target::Election;
 use crate::simulation_texts::Lang;
 use crate::verdict::{describe_cause, failures_to_diagnose};
@@ -69,8 +70,32 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
         .or_else(|| (!is_past).then(|| explain(run, &Subject::Cluster, lang)))?;
     first.diagnosis.extend(explanations.flat_map(|explanation| explanation.diagnosis));
     first.diagnosis.truncate(MAX_SUBJECTS);
+    for autoscaler in autoscalers_behind(run, report, lang) {
+        // The new finding includes whatever the diagnosis has said about that autoscaler.
+        first.diagnosis.retain(|finding| finding.object != autoscaler.object);
+        first.diagnosis.push(autoscaler);
+    }
     first.remarks.clear();
     (!first.diagnosis.is_empty()).then_some(first)
+}
+
+/// The autoscalers that keep the workloads of failed expectations at their present size.
+pub(super) fn autoscalers_behind(run: &Run, report: &RunReport, lang: Lang) -> Vec<Finding> {
+    let Some(explainer) = Explainer::new(run, lang).filter(|_| !run.plan().expects_health) else {
+        return Vec::new();
+    };
+    let outcomes = run.plan().expect.iter().zip(&report.outcomes);
+    let findings = outcomes.filter_map(|(expectation, outcome)| {
+        let ExpectationOutcome::Broken(failure) = outcome else { return None };
+        // One that fails later says nothing about this time.
+        if failure.at > run.now() {
+            return None;
+        }
+        let part = crate::runner::narrow_to_deciding_part(&expectation.value, &failure.observed);
+        let object = failure.about.clone().or_else(|| subject_of(&part))?;
+        explainer.autoscaler_behind(&part, &object)
+    });
+    findings.take(MAX_SUBJECTS).collect()
 }
 
 /// Explains a failed command by the outage of the control plane in which it failed.

@@ -43,6 +43,8 @@ pub struct Finding {
     pub cause: Option<FactId>,
     /// The faults or commands that the run recorded as the whole cause of this state. Empty if it recorded none.
     pub(super) recorded: Vec<FactId>,
+    /// The latest lost request, if a client's losses are the problem. It identifies their episode.
+    pub(super) loss: Option<FactId>,
     /// Whether this is a detail of an earlier calculation, which need not hold now and says nothing without it.
     pub(super) is_footnote: bool,
     /// Whether this is background to its parent, for which a headline has no room.
@@ -61,6 +63,7 @@ impl Finding {
             field: "",
             cause: None,
             recorded: Vec::new(),
+            loss: None,
             is_footnote: false,
             is_background: false,
             wait: None,

@@ -14,6 +14,7 @@
 //! | `lease_waits` | the wait for the expiry of a leader's Lease |
 //! | `wait_limits` | the longest wait for which a setting can account |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
+//! | `episodes` | the start of a problem, which a later step cannot have caused |
 //! | `recorded_faults` | the fault that stopped a process or cut a link, and the command that deleted an object |
 //! | `causes` | the steps that cause a problem: the recorded ones, or else those that replays find |
 //! | `subjects` | resolves a name to subjects |
@@ -24,6 +25,7 @@ mod causes;
 mod chain;
 mod condition;
 mod diagnosis;
+mod episodes;
 mod explainer;
 mod failed_verdict;
 mod finding;
@@ -150,7 +152,7 @@ impl Explanation {
 
     /// The root cause: the last fact of the chain that is a cause of the chain's first fact.
     pub fn root(&self) -> Option<&Link> {
-        let causes = self.chain.iter().take_while(|link| link.relation != Relation::After);
+        let causes = self.chain.iter().take_while(|link| link.relation.is_causal());
         causes.filter(|link| link.is_fact && link.relation != Relation::Besides).last()
     }
 }
@@ -161,10 +163,13 @@ pub fn explain(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
     let mut findings = explainer.diagnose(subject);
     findings.iter_mut().for_each(|finding| explainer.drop_missed_deadlines(finding));
     let start = explainer.chain_start(subject, &findings);
+    // The chain of a fact must begin with that fact.
+    let worst = findings.iter().rev().max_by_key(|finding| finding.level);
+    let worst = worst.filter(|_| !matches!(subject, Subject::Fact(_)));
+    let chain = start.map(|fact| explainer.chain_of_episode(fact, worst)).unwrap_or_default();
     failed_verdict::add_final_failures(run, subject, &mut findings, lang);
     let (remarks, diagnosis) =
         findings.into_iter().partition(|finding| finding.level == FindingLevel::Remark);
-    let chain = start.map(|fact| explainer.chain(fact, false)).unwrap_or_default();
     Explanation { at: run.now(), diagnosis, remarks, chain }
 }
 

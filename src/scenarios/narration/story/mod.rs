@@ -73,6 +73,7 @@ pub use events::translate_status;
 pub use load_changes::load_rise_times;
 pub use story_line::list_names;
 pub use times::column_width;
+pub(crate) use workloads::progress_of;
 
 /// How often ongoing changes, such as rollouts and outages, are checked for completion.
 const TICK: Span = Span::secs(1);

@@ -40,6 +40,8 @@ struct Series {
     last: Rescale,
     /// The time that each new pod took to become ready.
     start_times: Vec<Span>,
+    /// Whether some pods were created late or never, so that `start_times` is not the whole wait.
+    has_late_pods: bool,
 }
 
 /// The status update that records a rescale.
@@ -89,6 +91,7 @@ impl Story {
                 first: rescale.clone(),
                 last: rescale,
                 start_times: Vec::new(),
+                has_late_pods: false,
             }),
         }
     }
@@ -108,6 +111,13 @@ impl ScalingSeries {
     ) -> bool {
         let series = self.0.iter_mut().rfind(|series| series.workload == workload);
         series.map(|series| series.start_times.extend(start_times)).is_some()
+    }
+
+    /// Records that the pods of the workload's latest series were not created when the autoscaler asked for them.
+    pub(super) fn on_pods_late(&mut self, workload: &str) {
+        if let Some(series) = self.0.iter_mut().rfind(|series| series.workload == workload) {
+            series.has_late_pods = true;
+        }
     }
 
     pub(super) fn close(
@@ -150,7 +160,9 @@ impl Series {
         line.to = last.at;
         line.outcome = Some(first.fact);
         line.object = Some(scale_target(&self.scaler));
-        if let Some((min, max)) = self.start_times.iter().min().zip(self.start_times.iter().max()) {
+        if let Some((min, max)) = self.start_times.iter().min().zip(self.start_times.iter().max())
+            && !self.has_late_pods
+        {
             line.clauses.push(
                 StoryText::NewPodsReady.fill(lang, &[("span", format_range(lang, *min, *max))]),
             );

@@ -19,6 +19,9 @@ use super::{Story, StoryFact};
 /// this time.
 pub(super) const QUIET_TIME: Span = Span::millis(2_500);
 
+/// A controller that nothing blocks creates the pods of a scale-up within this time.
+const MAX_CREATION_TIME: Span = Span::secs(10);
+
 crate::simulation_texts::texts! {
     enum TemplateText {
         OnlyNewPods { tr: "{subject}: şablon değişti ({images}); {kind}, çalışan podları yenilemez", en: "{subject}: the template changed ({images}); a {kind} does not replace running pods" },
@@ -45,6 +48,10 @@ pub(super) struct Episode {
     pub(super) is_batch: bool,
     /// Whether the change to the workload was reported as stalled.
     is_stalled: bool,
+    /// Since when the workload has had fewer pods than it wants.
+    short_since: Option<SimTime>,
+    /// Whether pods were created late, so that their start times do not tell how long the change took.
+    has_late_pods: bool,
     replicas_before: Option<i32>,
     /// The container images of the new pod template, if the template changed.
     images: Option<String>,
@@ -144,6 +151,9 @@ impl Story {
         } else if before != Some(progress) && self.workloads.episodes.contains_key(&name) {
             self.episode(&name, at);
         }
+        if let Some(episode) = self.workloads.episodes.get_mut(&name) {
+            episode.note_shortage(at, progress.have < progress.wanted);
+        }
     }
 
     /// Starts tracking a new change in place of the unfinished one if the workload gets a new pod template,
@@ -152,7 +162,8 @@ impl Story {
         let Some(episode) = self.workloads.episodes.get_mut(name) else { return };
         if !episode.is_start_up && (episode.is_stalled || has_new_template) {
             let starting = std::mem::take(&mut episode.starting);
-            *episode = Episode { since: at, starting, ..Episode::default() };
+            let short_since = episode.short_since;
+            *episode = Episode { since: at, starting, short_since, ..Episode::default() };
         }
     }
 
@@ -211,8 +222,13 @@ impl Story {
                 self.start_up.on_late(name);
             }
             let start_times = episode.ready.iter().map(|(_, took)| *took);
+            let is_delayed = episode.has_late_pods || episode.short_since.is_some();
+            if is_delayed && episode.is_autoscaled {
+                self.series.on_pods_late(name);
+            }
             let is_folded = is_complete
                 && episode.is_autoscaled
+                && !is_delayed
                 && self.series.on_pods_ready(name, start_times);
             let message = if is_complete {
                 episode.outcome_message(progress, has_warning)
@@ -231,7 +247,7 @@ impl Story {
 }
 
 /// The status of any workload. Deployments and ReplicaSets do not implement [`Object::progress`].
-fn progress_of(workload: &Object) -> Option<WorkloadProgress> {
+pub(crate) fn progress_of(workload: &Object) -> Option<WorkloadProgress> {
     let (have, ready, available, updated, observed) =
         if let Object::Deployment(deployment) = workload {
             let status = &deployment.status;
@@ -266,6 +282,12 @@ fn template_images(workload: &Object) -> String {
 }
 
 impl Episode {
+    fn note_shortage(&mut self, at: SimTime, lacks_pods: bool) {
+        let since = self.short_since.unwrap_or(at);
+        self.has_late_pods |= at.since(since) > MAX_CREATION_TIME;
+        self.short_since = lacks_pods.then_some(since);
+    }
+
     fn is_complete(&self, progress: Option<WorkloadProgress>) -> bool {
         self.starting.is_empty()
             && progress.is_none_or(|progress| {

@@ -18,6 +18,8 @@ use crate::run::Run;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Action;
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::target::{Election, FaultTarget};
 use crate::wire::step_reports::FaultOutcome;
 
 use super::{ExecutedStep, Miss, MissReason};
@@ -130,6 +132,9 @@ fn reason_for(outcome: FaultOutcome, action: &Action, run: &Run) -> Option<MissR
         FaultOutcome::Idle => MissReason::IdleMessages,
         FaultOutcome::OnLink(id) => match run.sim().links().fault_usage(id) {
             LinkFaultUsage::Applied => return None,
+            LinkFaultUsage::NoLink if separates_stacked_etcd(action, run) => {
+                MissReason::StackedEtcd
+            }
             LinkFaultUsage::NoLink => MissReason::SameSides,
             LinkFaultUsage::Unused => MissReason::IdleLink,
             LinkFaultUsage::StreamsOnly => MissReason::OnlyTcp,
@@ -145,6 +150,20 @@ fn reason_for(outcome: FaultOutcome, action: &Action, run: &Run) -> Option<MissR
         FaultOutcome::NoEtcdMember => MissReason::NoEtcdDisk,
         FaultOutcome::DiskGone => MissReason::DiskGone,
     })
+}
+
+/// Whether a step names etcd on just one side of a link, in a cluster whose members run on the control plane nodes.
+fn separates_stacked_etcd(action: &Action, run: &Run) -> bool {
+    let is_etcd = |target: &Spanned<FaultTarget>| {
+        matches!(target.value, FaultTarget::Etcd(_) | FaultTarget::Leader(Election::Etcd))
+    };
+    let has_one_side = if let Action::Partition(step) = action {
+        step.a.iter().any(is_etcd) != step.b.iter().any(is_etcd)
+    } else {
+        matches!(action, Action::SlowLink(step) if is_etcd(&step.a) != is_etcd(&step.b))
+    };
+    let cluster = &run.plan().cluster;
+    has_one_side && cluster.control_planes > 0 && !cluster.external_etcd
 }
 
 /// What a fault on which nothing reported was still waiting for.

@@ -33,7 +33,8 @@ crate::simulation_texts::texts! {
             tr: "bu pod, kontrol düzlemindeki sürecin yalnızca durumunu gösterir; adım süreci etkilemez. Süreci durdurmak için şu adımı kullanın: crash({name})",
             en: "this pod only reports its control plane process, which the step does not affect; to stop that, use crash({name})",
         },
-        SameSides {
+        SameSides { tr: "iki taraf da aynı makinede, aralarında ağ bağlantısı yok", en: "both sides are the same machine, so no link lies between them" },
+        StackedEtcd {
             tr: "iki taraf da aynı makinede, aralarında ağ bağlantısı yok; etcd'yi ayrı makinelerde çalıştırmak için `cluster` içine `external_etcd: true` yazın",
             en: "both sides are the same machine, so no link lies between them; to give etcd its own machines, write `external_etcd: true` in `cluster`",
         },
@@ -124,6 +125,7 @@ impl MissReason {
             | Self::AlreadyDown
             | Self::NothingToEnd
             | Self::SameSides
+            | Self::StackedEtcd
             | Self::Zero
             | Self::ClientStopped
             | Self::NoPull

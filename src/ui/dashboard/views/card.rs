@@ -74,10 +74,11 @@ pub(super) fn last_change(cx: &ViewContext<'_>, explanation: &Explanation) -> Op
     Some(sentence(cx, Role::Plain, &CauseViewText::LastChange.fill(cx.lang, &args)))
 }
 
-/// Shortens a causal chain to its root, its effect and the facts that ended a wait, in the order of time.
+/// Shortens a causal chain to its root, its effect and the facts that ended a wait, in the order of time. The
+/// steps that came after the problem had begun follow.
 fn timeline(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink> {
     let root = explanation.root().map(|root| root.fact);
-    let causes = explanation.chain.iter().take_while(|link| link.relation != Relation::After);
+    let causes = explanation.chain.iter().take_while(|link| link.relation.is_causal());
     let is_kept =
         |link: &&Link| link.relation == Relation::Effect || link.is_fact && Some(link.fact) == root;
     let mut links: Vec<&Link> =
@@ -85,12 +86,20 @@ fn timeline(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink> {
     if links.len() > MAX_ENTRIES {
         links.drain(1..=links.len() - MAX_ENTRIES);
     }
-    let entry = |link: &Link| ChainLink {
-        target: link.is_fact.then_some(Target::Fact(link.fact)),
-        at: format_time(cx, link.at),
-        ..line(0, Role::Plain, link.text.as_str())
+    let entry = |link: &Link| {
+        let text = if link.relation == Relation::Later {
+            format!("{} {}", link.relation.word(cx.lang), link.text)
+        } else {
+            link.text.clone()
+        };
+        ChainLink {
+            target: link.is_fact.then_some(Target::Fact(link.fact)),
+            at: format_time(cx, link.at),
+            ..line(0, Role::Plain, text)
+        }
     };
-    links.into_iter().rev().map(entry).collect()
+    let later = explanation.chain.iter().filter(|link| link.relation == Relation::Later);
+    links.into_iter().rev().chain(later).map(entry).collect()
 }
 
 /// Lists the phases of a problem. Of many, only the first and the last ones are listed.

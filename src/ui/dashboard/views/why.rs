@@ -173,7 +173,7 @@ fn cause_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink
     let mut links = Vec::new();
     for link in &explanation.chain {
         let text = match link.relation {
-            Relation::After => {
+            Relation::After | Relation::Later => {
                 Text::new(Role::Faint, format!("{} {}", link.relation.word(cx.lang), link.text))
             }
             Relation::Effect | Relation::Because | Relation::Besides => {

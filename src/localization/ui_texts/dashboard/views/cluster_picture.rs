@@ -302,6 +302,7 @@ crate::texts! {
         Leaderless { tr: "Lider yok: süresi ilk dolan, aday olur.", en: "No leader: the first to time out becomes a candidate." },
         ShortQuota { tr: "{quota} kotası yeni {name} podlarına izin vermiyor.", en: "The quota {quota} allows no new {name} pods." },
         Short { tr: "Yeni {name} podları yaratılamıyor.", en: "No new {name} pods can be created." },
+        ShortUntilRetry { tr: "Eksik {name} podları, denetleyicinin yeniden denemesini bekliyor.", en: "The missing {name} pods wait for their controller to try again." },
         ShortMore {
             tr: "İstenen pod: {wanted}; var olan: {have}.",
             en: "Pods wanted: {wanted}; pods there: {have}.",

@@ -9,30 +9,33 @@
 //! |---|---|
 //! | `recorded` | the causes that need no replay |
 //! | `commands` | the steps that are named and omitted together |
+//! | `later_steps` | the steps that came after a problem had begun |
 //! | `obstacles` | the replays that cannot show a problem |
-//! | `problem` `same_problem` | a problem, and whether a replay has it too |
+//! | `problem` `sighting` `same_problem` | a problem, and whether a replay has it too |
 //! | `chance` | differences between replays that may be noise |
 //! | `renamed_pods` | steps that miss their pod, because a replay names it differently |
 //! | `report` | the sentences of the result, and its effect on a causal chain |
 
 mod chance;
 mod commands;
+mod later_steps;
 mod obstacles;
 mod problem;
 mod recorded;
 mod renamed_pods;
 mod report;
 mod same_problem;
+mod sighting;
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, StableSort as _};
 use crate::runner::{Interruption, Replays, Run, Variation};
 
 use chance::{NOISE_THRESHOLD, TracedLosses};
 use commands::Command;
-use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
 use renamed_pods::NamedPods;
 pub use report::{BlamedStep, Causes};
+use sighting::Sighting;
 
 /// A replay that loses at most this percentage of a problem's requests does not have that problem. Even a
 /// harmless drain loses a few.
@@ -52,6 +55,9 @@ enum Attribution {
     Steps(Vec<usize>),
     /// If this step is omitted, the problem disappears, but the same object has a different problem.
     HidingStep(usize),
+    /// The problem began with the first of the steps with these numbers. The others came later, and prolong it or
+    /// decide its present form.
+    Successive(Vec<usize>),
     /// The problem occurs even if all steps are omitted.
     NoStep,
     /// The expected state is never reached, whether the steps run or not.
@@ -84,6 +90,8 @@ struct Conclusion {
     attribution: Attribution,
     /// The steps that account for some of the lost requests, the largest contribution first.
     contributions: Vec<Contribution>,
+    /// The steps that are told as having come after the problem began.
+    later: Vec<usize>,
     /// Whether some earlier steps were never omitted alone, and so may be causes too.
     is_partial: bool,
     /// Whether the problem is an expectation that holds without any one of the attributed steps.
@@ -132,6 +140,7 @@ impl CauseSearch {
                 problem: problem.clone(),
                 attribution: Attribution::Recorded(numbers),
                 contributions: Vec::new(),
+                later: Vec::new(),
                 is_partial: false,
                 holds_without: false,
             });
@@ -182,10 +191,13 @@ impl CauseSearch {
                 found => found.unwrap_or_default(),
             };
             let is_partial = steps.len() < step_count && !attribution.is_undetermined();
+            let later = self.later_steps(index, &attribution);
+            let attribution = self.with_first_causes(index, &steps, attribution).ok()?;
             conclusions.push(Conclusion {
                 problem,
                 attribution,
                 contributions,
+                later,
                 is_partial,
                 holds_without,
             });

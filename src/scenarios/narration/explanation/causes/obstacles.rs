@@ -10,7 +10,7 @@ use crate::explanation::explainer::Explainer;
 use crate::runner::Run;
 use crate::simulation_texts::Lang;
 
-use super::problem::Sighting;
+use super::sighting::Sighting;
 
 /// What may keep a replay from showing a problem.
 #[derive(Clone, Copy, Debug, Default)]

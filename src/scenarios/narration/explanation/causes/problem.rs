@@ -1,41 +1,39 @@
-//! A problem of a run, and the test of whether a replay has it too.
+//! A problem of a run, as the search for causes identifies it in a replay.
 //!
 //! A replay names its pods differently, so problems are compared by workload and by class, never by pod.
 
 use std::mem::{Discriminant, discriminant};
+use std::ops::Range;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::expectations;
+use crate::explanation::episodes::EpisodeStart;
+use crate::explanation::explainer::Explainer;
 use crate::explanation::failed_verdict::{
     MAX_SUBJECTS, counted_losses, failed_subject, losses_between,
 };
 use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject};
-use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, FactKind};
-use crate::runner::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, Run, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::verdict::failures_to_diagnose;
 use crate::wire::Note;
-use crate::wire::observer_notes::RequestLossReason;
 
-use super::obstacles::{Obstacles, finished_requests, has_lasting_outage, has_ready_pod};
 use super::recorded;
 use super::report::CauseText;
-use super::same_problem::{
-    ProcessExit, count_problems, has_condition, is_leaderless, is_same_failure,
-};
+use super::same_problem::{ProcessExit, count_problems, is_leaderless};
 
 /// How long before and after its original time a problem is looked for in a replay, whose events shift
 /// slightly.
-const TIME_MARGIN: Span = Span::secs(5);
+pub(super) const TIME_MARGIN: Span = Span::secs(5);
 /// The maximum number of owner references between a pod and its workload.
 const MAX_OWNER_DEPTH: usize = 3;
 
 #[derive(Clone, Debug, PartialEq)]
-enum Symptom {
+pub(super) enum Symptom {
     /// A reason for which the run fails.
     Verdict(VerdictCause),
     /// The subject's diagnosis reports this condition. `None` matches any problem except a control plane
@@ -55,40 +53,17 @@ enum Symptom {
 /// A failure or a loss of requests in a run. It is the input of the search for causes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Problem {
-    symptom: Symptom,
+    pub(super) symptom: Symptom,
     /// The object that has the problem. For a pod with a controller, this is its workload.
-    object: Option<(Kind, ObjectKey)>,
+    pub(super) object: Option<(Kind, ObjectKey)>,
     /// The faults and commands that the run recorded as the problem's cause. Empty if only a replay can tell.
     pub(super) recorded: Vec<FactId>,
+    /// The start of the problem's episode, if it is known.
+    pub(super) start: Option<EpisodeStart>,
+    /// The recorded causes of the present state that came after that start. If there is one, `recorded` is empty.
+    pub(super) later: Vec<FactId>,
     /// When the problem was observed. A later step cannot have caused it.
     pub at: SimTime,
-}
-
-/// The condition of a finding, and the manifest field of its root cause.
-type ProblemClass = (Discriminant<Condition>, &'static str);
-
-/// The observations about one problem in a replay.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Sighting {
-    pub(super) is_present: bool,
-    /// Whether the expectation holds, if that is the problem. An inconclusive one is neither unmet nor held.
-    pub(super) holds: bool,
-    /// Whether the replay never created the object that has the problem in the original run.
-    pub(super) lacks_object: bool,
-    pub(super) class: Option<ProblemClass>,
-    pub(super) obstacles: Obstacles,
-    /// Whether the replay lacks the problem, but could not have shown it. Such a replay proves nothing.
-    pub(super) is_blind: bool,
-    /// The number of lost requests, if they are the problem.
-    pub(super) lost: u64,
-    earlier_losses: u64,
-    earlier_requests: u64,
-    /// How the requests of the run so far were lost, by client.
-    pub(super) loss_kinds: Vec<(Str, RequestLossReason)>,
-    /// Whether the replay never created the object whose field loses the requests in the original run.
-    pub(super) lacks_faulty_object: bool,
-    /// The steps whose target pod never existed in the replay, for example because it got another generated name.
-    pub(super) missed_steps: Vec<usize>,
 }
 
 /// Returns the top-level controller of an object, or the object itself. A deleted pod is looked up in the
@@ -112,7 +87,7 @@ pub fn top_level_owner(run: &Run, mut id: (Kind, ObjectKey)) -> (Kind, ObjectKey
     id
 }
 
-fn object_of(run: &Run, subject: &Subject) -> Option<(Kind, ObjectKey)> {
+pub(super) fn object_of(run: &Run, subject: &Subject) -> Option<(Kind, ObjectKey)> {
     let Subject::Object(kind, key) = subject else { return None };
     Some(top_level_owner(run, (*kind, key.clone())))
 }
@@ -124,25 +99,49 @@ pub(super) fn has_existed(run: &Run, (kind, key): &(Kind, ObjectKey)) -> bool {
     })
 }
 
-fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
+pub(super) fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
     let clients = run.seen().into_iter().flat_map(|observation| &observation.metrics.clients);
     let counted = clients.filter(|(name, _)| client.is_none_or(|client| client == *name));
     counted.map(|(_, counts)| counts.lost()).sum()
 }
 
 /// The first object in a finding that has a wrong field.
-fn faulty_object(finding: &Finding) -> Option<(Kind, ObjectKey)> {
+pub(super) fn faulty_object(finding: &Finding) -> Option<(Kind, ObjectKey)> {
     finding.path().find(|part| !part.field.is_empty())?.object.clone()
 }
 
 impl Problem {
     const fn new(symptom: Symptom, object: Option<(Kind, ObjectKey)>, at: SimTime) -> Problem {
-        Problem { symptom, object, recorded: Vec::new(), at }
+        Problem { symptom, object, recorded: Vec::new(), start: None, later: Vec::new(), at }
+    }
+
+    /// Whether the problem had begun before a step at this time.
+    pub(super) fn began_before(&self, step: SimTime) -> bool {
+        self.start.is_some_and(|start| start.precedes(step))
+    }
+
+    /// Sets the `causes` that the run recorded for a finding, unless one of them came after the problem's start.
+    fn with_record(mut self, run: &Run, finding: &Finding, causes: Option<Vec<FactId>>) -> Problem {
+        let mut later = causes.clone().unwrap_or_else(|| recorded::of_outages(finding));
+        let time_of = |id: &FactId| Some(run.seen()?.facts.get(*id)?.at);
+        later.retain(|id| time_of(id).is_some_and(|at| self.began_before(at)));
+        if later.is_empty() {
+            return Problem { recorded: causes.unwrap_or_default(), ..self };
+        }
+
+        // The object had its problem before the outage, so a replay need not show that outage too.
+        if let Symptom::Diagnosis(Subject::Object(..), condition) = &mut self.symptom
+            && finding.reasons.iter().any(|reason| reason.path().any(is_leaderless))
+        {
+            *condition = None;
+        }
+        Problem { later, ..self }
     }
 
     /// Returns a problem for each of the verdict's first few failure reasons, or none if the run does not
     /// fail.
     pub fn of_verdict(run: &Run, report: &RunReport) -> Vec<Problem> {
+        let explainer = Explainer::new(run, Lang::En);
         let failed = failures_to_diagnose(run, report)
             .filter(|reason| !matches!(reason.cause, VerdictCause::Invariant(_)));
         let problems = failed.take(MAX_SUBJECTS).map(|reason| {
@@ -156,7 +155,14 @@ impl Problem {
             };
             let object = subject.and_then(|(_, subject)| object_of(run, &subject));
             let problem = Problem::new(Symptom::Verdict(reason.cause.clone()), object, at);
-            Problem { recorded: recorded::of_failure(run, &reason.cause), ..problem }
+            let Some(explainer) = &explainer else { return problem };
+            let Some(finding) = recorded::final_state(explainer, &reason.cause) else {
+                let object = problem.object.as_ref();
+                let start = object.and_then(|object| explainer.episode_start_of(object, at));
+                return Problem { start, ..problem };
+            };
+            let problem = Problem { start: explainer.episode_start(&finding, at), ..problem };
+            problem.with_record(run, &finding, recorded::own_causes(&finding))
         });
         problems.collect()
     }
@@ -173,11 +179,37 @@ impl Problem {
             let Subject::Client(name) = subject else { return None };
             return Problem::of_losses(run, Some(name.clone()));
         };
-        let problem = Problem::to_replay(run, subject, explanation, finding)?;
-        Some(Problem {
-            recorded: recorded::of_finding(run, subject, explanation, finding),
-            ..problem
-        })
+        let explainer = Explainer::new(run, Lang::En)?;
+        let start = if let Subject::Fact(loss) = subject {
+            Some(EpisodeStart { at: explainer.time_of(*loss), fact: Some(*loss) })
+        } else {
+            explainer.episode_start(finding, explanation.at)
+        };
+        let problem = Problem { start, ..Problem::to_replay(run, subject, explanation, finding)? };
+        Some(problem.with_record(run, finding, recorded::of_finding(subject, explanation, finding)))
+    }
+
+    /// The problem with which an episode of the history began. `finding` was diagnosed at `seen_at`, in the first
+    /// `phase`.
+    pub(crate) fn of_episode(
+        run: &Run,
+        subject: &Subject,
+        (finding, seen_at): (&Finding, SimTime),
+        phase: Range<SimTime>,
+    ) -> Option<Problem> {
+        if finding.level != FindingLevel::Problem {
+            return None;
+        }
+        // The events of a replay shift, so it is examined well inside the phase, unless that is too short.
+        let length = phase.end.since(phase.start);
+        let inside = phase.start + (length / 2).min(TIME_MARGIN.saturating_mul(2));
+        let at = if length < TIME_MARGIN { seen_at } else { seen_at.max(inside) };
+
+        let diagnosis = vec![finding.clone()];
+        let explanation = Explanation { at, diagnosis, ..Explanation::default() };
+        let start = Some(EpisodeStart { at: phase.start, fact: None });
+        let problem = Problem { start, ..Problem::to_replay(run, subject, &explanation, finding)? };
+        Some(problem.with_record(run, finding, recorded::own_causes(finding)))
     }
 
     /// What a replay is searched for, if the cause of an explanation's first problem is not recorded.
@@ -371,123 +403,5 @@ impl Problem {
         let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
         let object = self.object.as_ref().map(|(kind, key)| object_name(*kind, key));
         object.or_else(|| Some(expectations::title(&expectation?.value, lang)))
-    }
-
-    /// The times at which a replay must be examined, in order.
-    pub(super) fn stops(&self, original: &Run) -> Vec<SimTime> {
-        let at = self.at;
-        match &self.symptom {
-            Symptom::Verdict(_) => vec![at, original.now().max(at)],
-            Symptom::Diagnosis(..)
-            | Symptom::Processes(..)
-            | Symptom::Exit(_)
-            | Symptom::Forbidden(_) => {
-                vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN]
-            }
-            Symptom::LostRequests(_, from, _) => vec![*from, at],
-        }
-    }
-
-    /// Records observations from a replay in `seen`, if `stop` is one of this problem's examination times.
-    pub(super) fn examine(&self, original: &Run, replay: &Run, stop: SimTime, seen: &mut Sighting) {
-        let stops = self.stops(original);
-        if !stops.contains(&stop) {
-            return;
-        }
-        if let Some(object) = &self.object {
-            seen.lacks_object = has_existed(original, object) && !has_existed(replay, object);
-        }
-        if stop == self.at {
-            let is_about_state =
-                self.written_expectation(original).is_some() && !self.is_loss(original);
-            seen.obstacles.has_outage = !is_about_state && has_lasting_outage(replay);
-        }
-        if let Some((kind, key)) = self.object.as_ref().filter(|_| stop == self.at) {
-            let finding = diagnose_object(replay, (*kind, key), Lang::En);
-            seen.obstacles.has_other_problem =
-                finding.as_ref().is_some_and(|finding| self.is_hidden_by(finding));
-            seen.obstacles.lacks_ready_pod =
-                self.is_about_lost_data() && !has_ready_pod(replay, *kind, key);
-            seen.class = finding.and_then(|finding| {
-                let field = finding.deepest().field;
-                Some((discriminant(&finding.into_classified()?.condition), field))
-            });
-        }
-        if self.is_loss(original) {
-            let clients = replay.seen().into_iter().flat_map(|seen| &seen.metrics.clients);
-            let kinds = clients
-                .flat_map(|(name, counts)| counts.lost.keys().map(|kind| (name.clone(), *kind)));
-            seen.loss_kinds = kinds.collect();
-            let faulty = self.faulty_object(original);
-            seen.lacks_faulty_object = faulty.is_some_and(|object| !has_existed(replay, &object));
-        }
-        seen.is_present |= match &self.symptom {
-            Symptom::Verdict(cause) => {
-                seen.lost = lost_requests(replay, None);
-                seen.obstacles.lacks_requests =
-                    self.is_loss(original) && finished_requests(replay, None) == 0;
-                stops.last() == Some(&stop) && self.fails(cause, replay, &mut seen.holds)
-            }
-            Symptom::Diagnosis(subject, condition) => has_condition(replay, subject, *condition),
-            Symptom::Processes(subject, condition, count) => {
-                count_problems(&explain(replay, subject, Lang::En), *condition) >= *count
-            }
-            Symptom::Exit(exit) => exit.is_in(original, replay),
-            Symptom::Forbidden(condition) => {
-                let findings = explain(replay, &Subject::Cluster, Lang::En).diagnosis;
-                findings.iter().any(|finding| finding.condition == *condition)
-            }
-            Symptom::LostRequests(client, from, _) if stop == *from => {
-                seen.earlier_losses = lost_requests(replay, client.as_ref());
-                seen.earlier_requests = finished_requests(replay, client.as_ref());
-                false
-            }
-            Symptom::LostRequests(client, ..) => {
-                seen.lost = lost_requests(replay, client.as_ref()) - seen.earlier_losses;
-                seen.obstacles.lacks_requests =
-                    finished_requests(replay, client.as_ref()) == seen.earlier_requests;
-                seen.lost > 0
-            }
-        };
-    }
-
-    /// Whether a finding about the problem's object would keep its diagnosis from reporting the problem.
-    fn is_hidden_by(&self, finding: &Finding) -> bool {
-        self.is_about_lost_data() || self.is_diagnosed() && finding.level == FindingLevel::Problem
-    }
-
-    /// Whether the problem of an object is lost data, which shows only once the program that reads it runs.
-    const fn is_about_lost_data(&self) -> bool {
-        matches!(self.symptom, Symptom::Diagnosis(Subject::Cluster, _))
-    }
-
-    /// The object whose field loses the requests: the recorded one, or else the one that still loses them.
-    fn faulty_object(&self, original: &Run) -> Option<(Kind, ObjectKey)> {
-        if let Symptom::LostRequests(_, _, Some(object)) = &self.symptom {
-            return Some(object.clone());
-        }
-        let clients = original.seen()?.metrics.clients.keys();
-        let mut findings = clients.flat_map(|client| {
-            explain(original, &Subject::Client(client.clone()), Lang::En).diagnosis
-        });
-        findings.find_map(|finding| faulty_object(&finding))
-    }
-
-    fn fails(&self, cause: &VerdictCause, replay: &Run, holds: &mut bool) -> bool {
-        let report = replay.report();
-        if let VerdictCause::Expectation(number) = cause {
-            *holds = report.verdict.expectation(*number) == VerdictStatus::Passed;
-            return report.outcomes.get(*number).is_some_and(ExpectationOutcome::is_broken);
-        }
-        report.verdict.reasons.iter().any(|reason| {
-            // A verdict reports an unhealthy object only once, possibly as a failed expectation. So accept
-            // any reason that is about the same object.
-            let is_about_object = || {
-                let subject = failed_subject(replay, &report, &reason.cause);
-                self.object.is_some()
-                    && subject.and_then(|(_, subject)| object_of(replay, &subject)) == self.object
-            };
-            is_same_failure(cause, &reason.cause) || is_about_object()
-        })
     }
 }

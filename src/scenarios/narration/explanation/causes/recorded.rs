@@ -7,28 +7,22 @@
 //! its processes runs, it has the step of each. If a later fault blocks the election, the cause is replayed. So is
 //! that of a Service without endpoints, which does not refer to its deleted Deployment.
 //!
-//! The step is the cause of the diagnosis that is shown. If a pod was already failing when its node crashed, the
-//! crash is named, and the requests that were lost before it have their own reasons.
-//!
-//! The cause of a pod whose machine had failed before its Node was deleted is replayed.
+//! A recorded step that came after the problem had begun is replayed all the same.
 
 use std::mem::discriminant;
 
 use crate::api::Kind;
 use crate::cluster::ElectionGroup;
-use crate::explanation::diagnose_object;
 use crate::explanation::explainer::Explainer;
-use crate::explanation::failed_verdict::losses_between;
-use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject};
+use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject, flatten};
 use crate::observe::FactId;
 use crate::runner::{ControlPlaneOutage, Run, VerdictCause};
-use crate::simulation_texts::Lang;
 
 use super::commands::Command;
 
 /// The recorded causes of a finding. An outage that keeps a node's failure from being noticed matters to the
 /// node's pods and their clients, but is no cause of that failure.
-fn own_causes(finding: &Finding) -> Option<Vec<FactId>> {
+pub(super) fn own_causes(finding: &Finding) -> Option<Vec<FactId>> {
     if finding.recorded.is_empty()
         && matches!(finding.object, Some((Kind::Node, _)))
         && let Some(machine) = finding.reasons.first()
@@ -42,52 +36,40 @@ fn own_causes(finding: &Finding) -> Option<Vec<FactId>> {
 
 /// The recorded causes of `finding`, which is the first problem in an explanation of `subject`.
 pub(super) fn of_finding(
-    run: &Run,
     subject: &Subject,
     explanation: &Explanation,
     finding: &Finding,
-) -> Vec<FactId> {
+) -> Option<Vec<FactId>> {
     // The problem of a component is that of all its processes. The cluster lists each of them on its own.
     let is_of_component = matches!(subject, Subject::Group(_) | Subject::ApiServers);
-    let causes = if is_of_component && finding.condition.is_per_process() {
-        let alike = explanation.diagnosis.iter().filter(|other| {
-            other.level == FindingLevel::Problem
-                && discriminant(&other.condition) == discriminant(&finding.condition)
-        });
-        alike.map(Finding::recorded_causes).collect::<Option<Vec<_>>>().map(|all| all.concat())
-    } else {
-        own_causes(finding)
-    };
-    let causes = causes.unwrap_or_default();
-
-    // A lost request is explained by the present state, which may have arisen only after the loss.
-    let Some(&latest) = causes.iter().max() else { return causes };
-    let is_too_late = if let Subject::Fact(loss) = subject {
-        latest > *loss
-    } else if finding.condition == Condition::RequestsLost {
-        let client = if let Subject::Client(name) = subject { Some(name.as_str()) } else { None };
-        let fact = run.seen().and_then(|observation| observation.facts.get(latest));
-        fact.is_none_or(|fact| losses_between(run, client, fact.at, explanation.at).is_empty())
-    } else {
-        false
-    };
-    if is_too_late { Vec::new() } else { causes }
+    if !is_of_component || !finding.condition.is_per_process() {
+        return own_causes(finding);
+    }
+    let alike = explanation.diagnosis.iter().filter(|other| {
+        other.level == FindingLevel::Problem
+            && discriminant(&other.condition) == discriminant(&finding.condition)
+    });
+    alike.map(Finding::recorded_causes).collect::<Option<Vec<_>>>().map(|all| all.concat())
 }
 
-/// The recorded causes of a state that fails a run at its end.
-pub(super) fn of_failure(run: &Run, cause: &VerdictCause) -> Vec<FactId> {
-    let finding = if let VerdictCause::Object(kind, key, _) = cause {
-        diagnose_object(run, (*kind, key), Lang::En)
-    } else if let VerdictCause::ControlPlane(outage) = cause {
-        Explainer::new(run, Lang::En).and_then(|explainer| match outage {
-            ControlPlaneOutage::Writes => explainer.write_outage(),
-            ControlPlaneOutage::Controllers => explainer.group_outage(ElectionGroup::Controllers),
-            ControlPlaneOutage::Scheduler => explainer.group_outage(ElectionGroup::Scheduler),
-        })
-    } else {
-        None
-    };
-    finding.as_ref().and_then(own_causes).unwrap_or_default()
+/// The recorded causes of the outages of the control plane among a finding's reasons.
+pub(super) fn of_outages(finding: &Finding) -> Vec<FactId> {
+    let parts = flatten([finding]).into_iter().map(|(_, part)| part);
+    let outages = parts.filter(|part| part.condition.is_outage());
+    outages.flat_map(|outage| outage.recorded.iter().copied()).collect()
+}
+
+/// The finding about a state that fails a run at its end.
+pub(super) fn final_state(explainer: &Explainer<'_>, cause: &VerdictCause) -> Option<Finding> {
+    if let VerdictCause::Object(kind, key, _) = cause {
+        return explainer.object_problem(*kind, key);
+    }
+    let VerdictCause::ControlPlane(outage) = cause else { return None };
+    match outage {
+        ControlPlaneOutage::Writes => explainer.write_outage(),
+        ControlPlaneOutage::Controllers => explainer.group_outage(ElectionGroup::Controllers),
+        ControlPlaneOutage::Scheduler => explainer.group_outage(ElectionGroup::Scheduler),
+    }
 }
 
 /// The numbers of the commands that started these facts. `None` if there is no fact, or no step started one.

@@ -14,6 +14,8 @@ use super::{Attribution, Conclusion, Problem};
 
 /// The maximum number of steps whose share of the lost requests is printed for one problem.
 const MAX_CONTRIBUTIONS: usize = 2;
+/// The maximum number of steps that are told as having come after one problem began.
+const MAX_LATER_STEPS: usize = 2;
 
 crate::simulation_texts::texts! {
     pub(super) enum CauseText {
@@ -25,6 +27,7 @@ crate::simulation_texts::texts! {
         Unmet { tr: "{cause} (tutmayan beklenti: {problems})", en: "{cause} (unmet expectation: {problems})" },
         Holds { tr: "{cause}; bu adım olmayınca {problems} beklentisi tutuyor", en: "{cause}; without this step, the expectation {problems} holds" },
         AllHold { tr: "{cause}; bu adım olmayınca {problems} beklentileri tutuyor", en: "{cause}; without this step, the expectations {problems} hold" },
+        Later { tr: "{at} anındaki adım ({step}) geldiğinde sorun zaten vardı; {since} anında başlamıştı.", en: "The step at {at} ({step}) came after the problem had begun, at {since}." },
         Together { tr: "Sorun, bu adımların hepsi bir araya gelince çıkıyor.", en: "The problem needs all of these steps together." },
         NoStep { tr: "neden: adımlardan hiçbiri değil; sorun adımlar olmadan da çıkıyor", en: "cause: none of the steps; the problem also occurs without them" },
         NoSingleStep { tr: "neden: tek bir adım değil; hangi adım çıkarılırsa çıkarılsın sorun sürüyor", en: "cause: no single step decides; the problem remains whichever step is left out" },
@@ -74,7 +77,9 @@ impl Attribution {
 
     pub(super) fn steps(&self) -> &[usize] {
         match self {
-            Attribution::Recorded(steps) | Attribution::Steps(steps) => steps,
+            Attribution::Recorded(steps)
+            | Attribution::Steps(steps)
+            | Attribution::Successive(steps) => steps,
             Attribution::HidingStep(step) => std::slice::from_ref(step),
             Attribution::NoStep
             | Attribution::NeverHappens
@@ -154,9 +159,12 @@ impl Causes {
     /// named, so recorded causes have that status too.
     pub fn status_of(&self, problem: &Problem) -> &'static str {
         match self.attribution(problem) {
-            Some(Attribution::Recorded(_) | Attribution::Steps(_) | Attribution::HidingStep(_)) => {
-                "replayed"
-            }
+            Some(
+                Attribution::Recorded(_)
+                | Attribution::Steps(_)
+                | Attribution::HidingStep(_)
+                | Attribution::Successive(_),
+            ) => "replayed",
             Some(Attribution::NoStep | Attribution::NeverHappens) | None => "no-step",
             Some(Attribution::NoSingleStep) => "no-single-step",
             Some(Attribution::OverLimit | Attribution::OverBudget) => "over-limit",
@@ -209,6 +217,9 @@ impl Causes {
         }
         let conclusions = problems.iter().filter_map(|problem| self.conclusion(problem));
         let is_partial = conclusions.clone().any(|conclusion| conclusion.is_partial);
+        for line in conclusions.clone().flat_map(|one| self.later_lines(one, run, lang)) {
+            lines.extend((!lines.contains(&line)).then_some(line));
+        }
         let contributions = conclusions.flat_map(|conclusion| &conclusion.contributions);
         for contribution in contributions.take(MAX_CONTRIBUTIONS) {
             let Some(step) = self.describe_steps(&[contribution.step], run, lang).pop() else {
@@ -227,6 +238,17 @@ impl Causes {
         lines
     }
 
+    /// Tells the steps that came after a problem had begun.
+    fn later_lines(&self, conclusion: &Conclusion, run: &Run, lang: Lang) -> Vec<String> {
+        let Some(start) = conclusion.problem.start else { return Vec::new() };
+        let steps = self.describe_steps(&conclusion.later, run, lang).into_iter();
+        let lines = steps.take(MAX_LATER_STEPS).map(|step| {
+            let [at, since] = [step.at, start.at].map(|at| compact_timestamp(lang, at));
+            CauseText::Later.fill(lang, &[("at", at), ("step", step.text), ("since", since)])
+        });
+        lines.collect()
+    }
+
     fn sentences(
         &self,
         attribution: &Attribution,
@@ -239,7 +261,9 @@ impl Causes {
             CauseText::Step.fill(lang, &[("at", at), ("step", step.text)])
         });
         let text = match attribution {
-            Attribution::Recorded(_) | Attribution::Steps(_) => return steps.collect(),
+            Attribution::Recorded(_) | Attribution::Steps(_) | Attribution::Successive(_) => {
+                return steps.collect();
+            }
             Attribution::HidingStep(_) => {
                 return steps
                     .map(|cause| CauseText::Hides.fill(lang, &[("cause", cause)]))
@@ -277,7 +301,10 @@ impl Causes {
         };
         let contributing = contributions.iter().map(|contribution| contribution.step);
         let blamed: Vec<usize> = attribution.steps().iter().copied().chain(contributing).collect();
-        let is_cleared = |link: &Link| step_of(link).is_some_and(|step| !blamed.contains(&step));
+        let is_cleared = |link: &Link| {
+            link.relation != Relation::Later
+                && step_of(link).is_some_and(|step| !blamed.contains(&step))
+        };
         let chain = &mut explanation.chain;
         let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
         let is_misleading = match attribution {
@@ -287,9 +314,10 @@ impl Causes {
             | Attribution::Chance => return,
             // No replay has cleared the other steps of a chain that reaches the recorded cause.
             Attribution::Recorded(_) if reaches_cause => return,
-            Attribution::Recorded(_) | Attribution::Steps(_) | Attribution::HidingStep(_) => {
-                !reaches_cause
-            }
+            Attribution::Recorded(_)
+            | Attribution::Steps(_)
+            | Attribution::HidingStep(_)
+            | Attribution::Successive(_) => !reaches_cause,
             Attribution::NoStep | Attribution::NeverHappens => chain.iter().any(is_cleared),
             // Any of several steps may cause the problem alone, so keep the chain from its step to the
             // effect.
@@ -310,9 +338,13 @@ impl Causes {
             chain.retain(|link| Some(link.fact) == effect);
         }
         chain.retain(|link| !is_cleared(link));
-        for cause in causes.into_iter().rev().filter(|_| is_misleading) {
+        let has_earlier = causes.iter().any(|cause| !problem.began_before(cause.at));
+        let is_later = |cause: &BlamedStep| has_earlier && problem.began_before(cause.at);
+        let (later, first): (Vec<_>, Vec<_>) = causes.into_iter().partition(is_later);
+        for cause in first.into_iter().rev().chain(later).filter(|_| is_misleading) {
             let Some(fact) = cause.fact else { continue };
             let (relation, depth) = match chain.last() {
+                _ if is_later(&cause) => (Relation::Later, 0),
                 None => (Relation::Effect, 0),
                 Some(last) if step_of(last).is_some() => (Relation::Besides, last.depth),
                 Some(last) => (Relation::Because, last.depth + 1),

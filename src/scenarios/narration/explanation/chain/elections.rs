@@ -2,7 +2,8 @@
 
 use std::mem::discriminant;
 
-use crate::api::Lease;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
+use crate::api::{Kind, Lease, ObjectKey};
 use crate::cluster::ElectionGroup;
 use crate::kernel::{NoteRecord, SimTime, Slot, Span};
 use crate::observe::{FactId, FactKind};
@@ -14,7 +15,7 @@ use crate::wire::setting_values::parse_range;
 use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::diagnosis::{group_of_lease, is_transfer_term};
-use super::{Args, DelayText, Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind};
+use super::{Args, DelayText, Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind, seconds};
 
 /// An election's chain lists at most this many kinds of refusal.
 const MAX_REFUSALS: usize = 6;
@@ -25,6 +26,13 @@ const TIMEOUT_RANGE: &str = "etcd.raft.election_timeout";
 crate::simulation_texts::texts! {
     enum RetryText {
         FailedCampaign { tr: "{text}; ilk deneme sonuçsuz kaldı: {refusal}", en: "{text}; the first campaign failed: {refusal}" },
+    }
+}
+
+crate::simulation_texts::texts! {
+    enum VacancyText {
+        Deleted { tr: "kira (Lease) silindiği için süresinin dolmasını beklemek gerekmedi; yokluğunu ilk gören aday yenisini yarattı", en: "the Lease was deleted, so it did not have to expire; the first candidate that found it missing created a new one" },
+        NoHolder { tr: "kiranın (Lease) sahibi kalmadığı için (spec.holderIdentity) süresinin dolmasını beklemek gerekmedi", en: "the Lease had no holder any more (spec.holderIdentity), so it did not have to expire" },
     }
 }
 
@@ -283,6 +291,10 @@ impl Explainer<'_> {
             .find(|(_, change)| change.key.name == *lease)
             .and_then(|(other, _)| self.updated::<Lease>(other));
         let expired = takeover.map(|(old, _)| old);
+        if let Some(reason) = self.vacant_lease(lease, expired, (previous, id)) {
+            let wait = self.wait(WaitKind::Blocked, self.time_of(cause), reason, &[]);
+            return Some(Step::to(cause).after([wait.ended(self.time_of(id))]));
+        }
         let since = expired
             .and_then(|old| old.spec.renew_time)
             .map_or(self.time_of(cause), |renewed| renewed.0);
@@ -310,6 +322,27 @@ impl Explainer<'_> {
             wait.reason = self.text(WaitText::LeaseAfterStart, &[("value", &self.span(length))]);
         }
         Some(Step::to(cause).after([self.end_timer(wait, at)]).after(outage))
+    }
+
+    /// Why the election `won` did not have to wait for the expiry of the Lease of the `previous` one. `old` is the
+    /// Lease that the winner replaced.
+    fn vacant_lease(
+        &self,
+        name: &str,
+        old: Option<&Lease>,
+        (previous, won): (FactId, FactId),
+    ) -> Option<VacancyText> {
+        if let Some(old) = old {
+            let due = old.spec.renew_time?.0 + seconds(old.spec.lease_duration_seconds);
+            let is_released = old.spec.holder_identity.is_empty() && self.time_of(won) < due;
+            return is_released.then_some(VacancyText::NoHolder);
+        }
+        // The creation and deletion of a Lease are no facts.
+        let key = ObjectKey::new(NS_KUBE_SYSTEM, name);
+        let created = self.run.sim().world().find(Kind::Lease, &key)?.meta().creation_timestamp?.0;
+        let is_recreated = created > self.time_of(previous)
+            && (!self.run.is_large() || created <= self.time_of(won));
+        is_recreated.then_some(VacancyText::Deleted)
     }
 
     /// Explains a leader that stepped down because it could not renew its Lease through an API server before

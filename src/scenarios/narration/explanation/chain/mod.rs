@@ -22,6 +22,8 @@ mod start;
 pub(crate) use elections::member_name;
 
 use crate::LineSeverity;
+use crate::api::service::SERVICE_NAME_LABEL;
+use crate::api::{EndpointSlice, ObjectKey};
 use crate::fact_sentence::format_fact;
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactFields, FactId, describe_fact};
@@ -30,6 +32,7 @@ use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
 
 use super::diagnosis;
+use super::episodes::has_ready_endpoint;
 use super::explainer::{Args, Explainer, list, versions};
 use super::wait_limits::{DelayText, MAX_UNEXPLAINED_DELAY};
 use super::waits::{Wait, WaitKind, seconds};
@@ -48,9 +51,16 @@ pub enum Relation {
     Besides,
     /// The fact came earlier, and is not known to be a cause.
     After,
+    /// A step that came after the problem had begun. It follows the chain of that beginning.
+    Later,
 }
 
 impl Relation {
+    /// Whether the link is the effect or one of its causes.
+    pub const fn is_causal(self) -> bool {
+        !matches!(self, Relation::After | Relation::Later)
+    }
+
     /// The word that connects a link to the one before it.
     pub fn word(self, lang: Lang) -> &'static str {
         match self {
@@ -58,6 +68,7 @@ impl Relation {
             Relation::Because => ChainText::Because.text(lang),
             Relation::Besides => ChainText::Besides.text(lang),
             Relation::After => ChainText::After.text(lang),
+            Relation::Later => ChainText::Later.text(lang),
         }
     }
 }
@@ -219,8 +230,24 @@ impl Explainer<'_> {
             Self::node_scale_down,
             Self::load_balancer_address,
             Self::controlled_creation,
+            Self::loss_in_outage,
         ];
         rules.iter().find_map(|rule| rule(self, id))
+    }
+
+    /// Explains a request that found no endpoint by the start of the Service's outage. The graph leads to the
+    /// latest change of the endpoints, which may be a part of the repair.
+    fn loss_in_outage(&self, id: FactId) -> Option<Step> {
+        let Note::Request(_) = self.note(id)? else { return None };
+        let latest = self.graph_step(id).cause?;
+        let (old, new) = self.updated::<EndpointSlice>(latest)?;
+        let is_new = self.time_of(id).since(self.time_of(latest)) <= MAX_UNEXPLAINED_DELAY;
+        if has_ready_endpoint(old) || has_ready_endpoint(new) && !is_new {
+            return None;
+        }
+        let name = new.metadata.labels.get(&SERVICE_NAME_LABEL)?;
+        let service = ObjectKey::new(new.metadata.namespace.clone(), name.clone());
+        self.outage_start(&service, latest).map(Step::to)
     }
 
     /// Follows the causal graph. Faults and commands are root causes, so they are preferred to other activity.

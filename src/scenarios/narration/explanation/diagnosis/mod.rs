@@ -7,9 +7,10 @@
 //! | `past_reasons` | the reasons of lost requests that no longer hold |
 //! | `services` | Services and Ingresses |
 //! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
+//! | `replica_counts` | the autoscaler behind a failed expectation |
 //! | `rollouts` `cluster_autoscaler` | the recorded reasons of controllers and of the cluster autoscaler |
 //! | `pod_creation` | pods that the API server rejects or that no controller creates |
-//! | `pods` `scheduling` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
+//! | `pods` `scheduling` `node_labels` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
 //! | `overload` | requests and probes that wait for CPU, at a limit or on a full node |
 //! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
@@ -39,6 +40,7 @@ mod history;
 mod jobs;
 mod lifecycle;
 mod name_resolution;
+mod node_labels;
 mod nodes;
 mod overload;
 mod past_reasons;
@@ -46,6 +48,7 @@ mod pod_creation;
 mod pods;
 mod probes;
 mod references;
+mod replica_counts;
 mod request_failures;
 mod requests;
 mod rollouts;
@@ -282,7 +285,7 @@ impl Explainer<'_> {
     }
 
     /// How an existing object differs from its desired state.
-    pub(super) fn object_problem(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
+    pub(crate) fn object_problem(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
         let finding = self.object_finding(self.model.get(kind, key)?);
         finding.filter(|finding| finding.level != FindingLevel::Remark)
     }

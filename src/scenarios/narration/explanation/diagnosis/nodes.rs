@@ -141,6 +141,12 @@ impl<'r> Explainer<'r> {
             .recorded(faults)
     }
 
+    /// The fault that has stopped a machine with its pods, if it is down or frozen.
+    pub(crate) fn machine_stop(&self, node: &str) -> Option<FactId> {
+        let fault = machine_fault(self.run, node).filter(|fault| *fault <= MachineFault::Frozen)?;
+        self.faults_behind(node, fault)?.pop()
+    }
+
     /// The recorded faults that put a machine into this state, earliest first.
     fn faults_behind(&self, node: &str, fault: MachineFault) -> Option<Vec<FactId>> {
         let directory = &self.observation.directory;
@@ -234,20 +240,14 @@ impl<'r> Explainer<'r> {
         let finding =
             self.problem(NodeDiagnosis::Deleted, &[("node", &key.name)]).caused_by(Some(deletion));
         let condition = if fault.is_some() { Condition::Other } else { Condition::NodeDeleted };
-        let command = self.deleting_command(Kind::Node, key);
-        // After an earlier fault, the command is the cause of this finding, but not of those that depend on it.
-        let finding = if command.is_some() && self.fault_before_deletion(&key.name).is_some() {
-            finding.caused_by(command)
-        } else {
-            finding.recorded(command)
-        };
+        let finding = finding.recorded(self.deleting_command(Kind::Node, key));
         let finding = finding.because(fault.map(|fault| self.fault_finding(&key.name, fault)));
         (exists && fault != Some(MachineFault::Dead))
             .then(|| finding.about(Kind::Node, key).classified(condition))
     }
 
     /// The fault that had silenced a machine before its Node was deleted, if it is still in force.
-    pub(super) fn fault_before_deletion(&self, node: &Str) -> Option<Finding> {
+    pub(crate) fn fault_before_deletion(&self, node: &Str) -> Option<Finding> {
         let key = ObjectKey::new("", node.clone());
         let deletion =
             self.latest_change(self.end(), (Kind::Node, &key), |change| change.new.is_none())?;

@@ -224,7 +224,8 @@ impl Explainer<'_> {
         workloads.stable_sort_by_key(|(_, delays)| u64::MAX - count_requests(delays));
 
         let findings = workloads.iter().map(|((kind, key), delays)| {
-            self.delayed_workload(&name(*kind, key), delays, &slow).about(*kind, key)
+            let finding = self.delayed_workload(&name(*kind, key), delays, &slow);
+            finding.because(self.idle_autoscaler(&(*kind, key.clone()))).about(*kind, key)
         });
         findings.collect()
     }

@@ -1,15 +1,13 @@
 //! Diagnoses pods that do not exist: the API server rejects them, or their controller does not create them.
 
 use crate::api::quota_usage::QuotaViolation;
-use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::stateful_set::PodManagementPolicy;
 use crate::api::well_known_constants::REPLICA_FAILURE;
-use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Pod, Str};
-use crate::observe::FactId;
+use crate::api::{Event, Kind, LimitRange, Object, ObjectKey, Pod, Str};
+use crate::observe::{FactId, ObjectChange};
 use crate::simulation_texts::diagnosis::CreationDiagnosis;
 use crate::wire::decision_reasons::{AdmissionDenial, DecisionReason};
 
-use super::explainer::versions;
 use super::{Args, Condition, Explainer, Finding, list, name};
 
 impl Explainer<'_> {
@@ -112,9 +110,7 @@ impl Explainer<'_> {
                     || kind == Kind::EndpointSlice && service.as_ref().is_some_and(has_returned)
             }
         };
-        let mut changes =
-            self.changes(self.end()).take_while(|(id, _)| self.time_of(*id) > rejected);
-        let (id, change) = changes.find(|(_, change)| {
+        let is_decisive = |(_, change): &(FactId, &ObjectChange)| {
             let is_near =
                 change.key.namespace.is_empty() || change.key.namespace == event.metadata.namespace;
             let is_edit = change
@@ -124,14 +120,21 @@ impl Explainer<'_> {
                 .is_none_or(|(old, new)| !old.same_spec(new) || change.kind == Kind::Namespace);
             (is_near && is_edit || change.kind == Kind::EndpointSlice)
                 && decides(change.kind, &change.key.name)
-        })?;
+        };
+        let is_later = |(id, _): &(FactId, &ObjectChange)| self.time_of(*id) > rejected;
+        let (id, change) = self.changes(self.end()).take_while(is_later).find(is_decisive)?;
+        // The pods are missing because of the rejection, and not because of the change that may end it.
+        let cause = self.changes(id).skip_while(is_later).find(is_decisive);
         let args: Args<'_> = &[
             ("at", &self.time(rejected)),
             ("message", &self.admission_rejection(denial, &event.metadata.namespace).text),
             ("object", &name(change.kind, &change.key)),
             ("changed", &self.time(self.time_of(id))),
         ];
-        Some(self.in_progress(CreationDiagnosis::AwaitsRetry, args).caused_by(Some(id)))
+        Some(
+            self.in_progress(CreationDiagnosis::AwaitsRetry, args)
+                .caused_by(cause.map(|(id, _)| id)),
+        )
     }
 
     /// Explains an admission denial that the API server recorded, by naming the object that caused it.
@@ -252,18 +255,7 @@ impl Explainer<'_> {
     /// The change in which a Service lost its last ready endpoint. A webhook's replacement pod may be
     /// rejected because that same webhook is down, so the current state does not show the original cause.
     pub(super) fn last_endpoint_loss(&self, service: &ObjectKey) -> Option<FactId> {
-        let is_ready = |slice: &EndpointSlice| {
-            slice.endpoints.iter().any(|endpoint| endpoint.conditions.ready)
-        };
-        let mut changes = self
-            .changes(self.end())
-            .filter(|(_, change)| change.key.namespace == service.namespace);
-        let loss = changes.find(|(_, change)| {
-            let (old, new) = versions::<EndpointSlice>(change);
-            let old = old
-                .filter(|old| old.metadata.labels.get(&SERVICE_NAME_LABEL) == Some(&service.name));
-            old.is_some_and(is_ready) && !new.is_some_and(is_ready)
-        });
-        loss.map(|(id, _)| id)
+        let start = self.outage_start(service, self.end())?;
+        self.change(start)?.old.is_some().then_some(start)
     }
 }

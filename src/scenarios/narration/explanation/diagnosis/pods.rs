@@ -104,13 +104,10 @@ impl Explainer<'_> {
         let node_name = &pod.spec.node_name;
         let Some(node) = self.get::<Node>("", node_name) else {
             let missing = self.missing(Kind::Node, &ObjectKey::new("", node_name.clone()));
-            // The pod was lost with its machine, so only a replay can tell what the later deletion has caused.
-            let fault = self.fault_before_deletion(node_name);
-            let missing = if fault.is_some() { missing.recorded(None) } else { missing };
             let finding = self
                 .problem(PodDiagnosis::OnMissingNode, args)
                 .field("spec.nodeName")
-                .because(fault)
+                .because(self.fault_before_deletion(node_name))
                 .because([missing]);
             return self.run.plan().manual_deployment.is_none().then_some(finding);
         };

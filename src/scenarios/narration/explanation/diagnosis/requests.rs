@@ -103,6 +103,7 @@ impl<'r> Explainer<'r> {
             .loss_count(client, RequestDiagnosis::Losing)
             .at_level(FindingLevel::Problem)
             .classified(Condition::RequestsLost);
+        let finding = Finding { loss: Some(id), ..finding };
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 

@@ -3,17 +3,17 @@
 use crate::api::pod::DEFAULT_SCHEDULER;
 use crate::api::pod_affinity::PodAffinityTerm;
 use crate::api::well_known_constants::POD_SCHEDULED;
-use crate::api::{Kind, Labels, Node, ObjectKey, Pod, Quantity, Str, Taint};
+use crate::api::{Kind, Node, ObjectKey, Pod, Quantity, Str, Taint};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
-use crate::observe::is_system_pod;
-use crate::scenario::did_you_mean::find_similar_words;
+use crate::observe::{FactId, is_system_pod};
 use crate::simulation_texts::diagnosis::SchedulingDiagnosis;
 use crate::wire::Note;
 use crate::wire::decision_reasons::{NodeRejection, RejectionCause};
 use crate::wire::observer_notes::SchedulingDecisionNote;
 
-use super::explainer::{format_labels, format_requirement, format_selector, grouped};
+use super::explainer::{format_selector, grouped, versions};
+use super::node_labels::LabelMismatch;
 use super::nodes::format_taint;
 use super::{
     Args, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, MachineFault, list, machine_fault,
@@ -29,57 +29,6 @@ struct Rejection<'r> {
     rule: &'r NodeRejection,
     message: &'r str,
     nodes: Vec<&'r Node>,
-}
-
-/// The requirements of a pod that one node does not meet, and the node's labels with the same or similar keys.
-struct LabelMismatch<'n> {
-    name: &'n Str,
-    field: &'static str,
-    wanted: String,
-    found: String,
-}
-
-impl<'n> LabelMismatch<'n> {
-    fn of(pod: &Pod, node: &'n Node) -> Option<Self> {
-        let labels = &node.metadata.labels;
-        let unmet =
-            pod.spec.node_selector.iter().filter(|(key, value)| labels.get(key) != Some(value));
-        let unmet: Labels = unmet.map(|(key, value)| (key.clone(), value.clone())).collect();
-        let (field, wanted, keys): (_, _, Vec<&str>) = if unmet.is_empty() {
-            let affinity = pod.spec.affinity.as_ref()?.node_affinity.as_ref()?;
-            let terms = &affinity
-                .required_during_scheduling_ignored_during_execution
-                .as_ref()?
-                .node_selector_terms;
-            let requirements = terms.iter().flat_map(|term| &term.match_expressions);
-            let unmet = requirements.filter(|requirement| !requirement.matches(labels));
-            let keys = unmet.clone().map(|requirement| requirement.key.as_str()).collect();
-            ("spec.affinity.nodeAffinity", list(unmet.map(format_requirement)), keys)
-        } else {
-            (
-                "spec.nodeSelector",
-                format_labels(&unmet),
-                unmet.iter().map(|(key, _)| key.as_str()).collect(),
-            )
-        };
-        let is_related = |key: &Str| {
-            keys.contains(&key.as_str())
-                || !key.contains("kubernetes.io")
-                    && !find_similar_words(key, keys.iter().copied()).is_empty()
-        };
-        let found = list(
-            labels
-                .iter()
-                .filter(|(key, _)| is_related(key))
-                .map(|(key, value)| format!("{key}={value}")),
-        );
-        (!keys.is_empty()).then_some(LabelMismatch {
-            name: &node.metadata.name,
-            field,
-            wanted,
-            found,
-        })
-    }
 }
 
 fn node_names(nodes: &[&Node]) -> String {
@@ -111,17 +60,21 @@ impl<'r> Explainer<'r> {
             }
             return outage().or_else(|| self.claim_problem(pod)).into_iter().collect();
         };
-        // Nobody renews the last decision during an outage, so its reasons may no longer hold.
-        if let Some(outage) = outage() {
-            return vec![outage];
-        }
         let key = pod.metadata.key();
         let decision =
-            self.notes(self.end()).take_while(|_| !self.run.is_large()).find_map(|(_, note)| {
+            self.notes(self.end()).take_while(|_| !self.run.is_large()).find_map(|(id, note)| {
                 let Note::Decision(decision) = note else { return None };
-                (decision.pod == key).then_some(&**decision)
+                (decision.pod == key).then_some((id, &**decision))
             });
+        let (decided, decision) = decision.unzip();
         let rejections = decision.map(|decision| self.rejections(decision)).unwrap_or_default();
+        // Nobody renews the last decision during an outage, so its reasons may no longer hold.
+        if let Some(outage) = outage() {
+            let holds = decided.is_some_and(|id| self.rejections_hold(pod, &rejections, id));
+            let lasting = rejections.iter().filter(|_| holds);
+            let reasons = lasting.flat_map(|rejection| self.rejection_findings(pod, rejection));
+            return reasons.chain([outage]).collect();
+        }
         let claim = self
             .claim_problem(pod)
             .filter(|claim| claim.level == FindingLevel::Problem || rejections.is_empty());
@@ -150,6 +103,35 @@ impl<'r> Explainer<'r> {
         reasons.extend(preemption.and_then(|decision| self.failed_preemption(pod, decision)));
         reasons.extend(self.new_node_outlook(pod));
         reasons
+    }
+
+    /// Whether the scheduler would still reject every node, as it did in the fact `decided`.
+    fn rejections_hold(&self, pod: &Pod, rejections: &[Rejection<'r>], decided: FactId) -> bool {
+        let later = || self.changes(self.end()).take_while(|(id, _)| *id > decided);
+        let has_new_node =
+            later().any(|(_, change)| change.kind == Kind::Node && change.old.is_none());
+        let may_have_room = later().any(|(_, change)| {
+            let (old, new) = versions::<Pod>(change);
+            let node_of = |pod: &Pod| (!pod.is_terminal()).then(|| pod.spec.node_name.clone());
+            let has_moved = old.and_then(node_of).unwrap_or_default()
+                != new.and_then(node_of).unwrap_or_default();
+            has_moved || matches!(change.kind, Kind::PersistentVolume | Kind::PersistentVolumeClaim)
+        });
+        let still_rejects = |rule: &NodeRejection, node: &Node| {
+            if rule.cause == RejectionCause::Cordon {
+                node.spec.unschedulable
+            } else if rule.cause == RejectionCause::Taint {
+                node.spec.taints.iter().any(|taint| rule.names.first() == Some(&taint.key))
+            } else if rule.cause == RejectionCause::NodeLabels {
+                LabelMismatch::of(pod, node).is_some()
+            } else {
+                !may_have_room
+            }
+        };
+        !has_new_node
+            && rejections
+                .iter()
+                .all(|one| one.nodes.iter().all(|node| still_rejects(one.rule, node)))
     }
 
     /// The machines that are down because of a fault and have no Node object.
@@ -290,29 +272,6 @@ impl<'r> Explainer<'r> {
                     .map(|default| default.field("resources.requests")),
             ),
         )
-    }
-
-    /// Groups nodes by the requirements that they do not meet, and gives each node's own labels.
-    fn label_mismatches(&self, pod: &Pod, nodes: &[&Node]) -> Vec<Finding> {
-        let mismatches = nodes.iter().filter_map(|node| LabelMismatch::of(pod, node));
-        let groups =
-            grouped(mismatches, |node| (node.field, node.wanted.clone(), node.found.is_empty()));
-        let findings = groups.into_iter().map(|((field, wanted, has_none), nodes)| {
-            let first = nodes.first().map(|node| node.found.clone()).unwrap_or_default();
-            let (key, found) = if has_none {
-                (SchedulingDiagnosis::NoLabel, first)
-            } else if nodes.iter().all(|node| node.found == first) {
-                (SchedulingDiagnosis::OtherLabel, first)
-            } else {
-                let each = nodes.iter().map(|node| format!("{} ({})", node.name, node.found));
-                (SchedulingDiagnosis::OtherLabels, list(each))
-            };
-            let names = list(nodes.iter().map(|node| node.name));
-            let args: Args<'_> =
-                &[("field", &field), ("wanted", &wanted), ("names", &names), ("found", &found)];
-            self.problem(key, args).field(field)
-        });
-        findings.collect()
     }
 
     /// Groups nodes by which of the pod's host ports are already in use on them.

@@ -22,8 +22,6 @@ const RECOVERY: Span = Span::secs(60);
 const REACTION_TIME: Span = Span::secs(1);
 /// A symptom may outlast its cause's problem by this long, and by half their common time, and still be covered.
 const COVER_MARGIN: Span = Span::secs(5);
-/// Replays look for a problem at most this long after it began, so that a later repair is not among its causes.
-const MAX_SIGHTING_DELAY: Span = Span::secs(10);
 
 /// How much a problem matters to the users of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -237,13 +235,8 @@ impl Episode {
         }
         let phase = self.phases.first().filter(|_| self.impact != Impact::RefusedCommand)?;
         let (reason, _) = phase.reasons.first()?;
-        // A short problem is looked for at its first diagnosis, because a replay may end it sooner.
-        let is_short = phase.length() < MAX_SIGHTING_DELAY / 2;
-        let delay = MAX_SIGHTING_DELAY.min(phase.length() / 2);
-        let at = if is_short { reason.at } else { reason.at.max(phase.since + delay) };
-        let diagnosis = vec![reason.finding.clone()];
-        let explanation = Explanation { at, diagnosis, ..Explanation::default() };
-        Problem::of_explanation(explainer.run, subject, &explanation)
+        let period = phase.since..phase.until;
+        Problem::of_episode(explainer.run, subject, (&reason.finding, reason.at), period)
     }
 
     /// Explains the worst phase by the diagnosis that held longest in it.

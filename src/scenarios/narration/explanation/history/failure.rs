@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Str};
 use crate::explanation::explainer::Explainer;
-use crate::explanation::failed_verdict::{MAX_SUBJECTS, failed_subject};
+use crate::explanation::failed_verdict::{MAX_SUBJECTS, autoscalers_behind, failed_subject};
 use crate::explanation::{Explanation, Finding, FindingLevel, Subject, explain, explain_failure};
 use crate::kernel::{SimTime, Span};
 use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause};
@@ -90,9 +90,11 @@ impl Explainer<'_> {
         };
         let replayed = || Some((explain_failure(self.run, &report, self.lang)?, None));
         let explained = episode.map(|episode| episode.explain(self)).or_else(replayed);
-        let (mut explanation, last_step) = explained
-            .filter(|(explanation, _)| explanation.at < self.now)
-            .unwrap_or_else(|| (Explanation { at: failure.at, ..Explanation::default() }, None));
+        let (mut explanation, last_step) =
+            explained.filter(|(explanation, _)| explanation.at < self.now).unwrap_or_else(|| {
+                let diagnosis = autoscalers_behind(self.run, &report, self.lang);
+                (Explanation { at: failure.at, diagnosis, ..Explanation::default() }, None)
+            });
         let unmet = self.problem(
             EarlierText::NotMet,
             &[

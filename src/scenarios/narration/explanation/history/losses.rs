@@ -4,6 +4,7 @@ use std::mem::discriminant;
 use std::sync::Arc;
 
 use crate::api::{Kind, Pod, Service, Str};
+use crate::explanation::episodes::MIN_RECOVERY_TIME;
 use crate::explanation::explainer::Explainer;
 use crate::explanation::{Condition, Finding, Subject, top_level_owner};
 use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
@@ -18,8 +19,7 @@ use super::reason::{Reason, ReasonKey};
 const MAX_REASON_AGE: Span = Span::secs(5);
 /// The time in which a change reaches the nodes' rules.
 const PROPAGATION: Span = Span::secs(1);
-/// Losses have stopped if none occurs for this long, and for `RECOVERY_GAPS` times their average interval.
-const MIN_RECOVERY_TIME: Span = Span::secs(5);
+/// Losses have stopped if none occurs for `MIN_RECOVERY_TIME`, and for this many times their average interval.
 const RECOVERY_GAPS: u64 = 12;
 const MIN_RATE_SAMPLE: u64 = 5;
 /// Losses that recur within this time belong to one problem, unless a step comes between them.

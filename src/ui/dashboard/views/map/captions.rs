@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::capitalize_sentence;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::narration::explanation::{Condition, Finding};
+use crate::narration::explanation::{Condition, Finding, FindingLevel};
 use crate::narration::number_format::{format_cores, format_count};
 use crate::observe::PodState;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
@@ -305,7 +305,10 @@ fn application_caption(
     Some(match finding.condition {
         Condition::CreationRejected => {
             let shortage = super::missing_pods::replica_shortage(cx, finding)?;
-            let key = if shortage.quota.is_some() {
+            // The rejection is no problem any more once the object behind it has changed.
+            let key = if finding.level == FindingLevel::InProgress {
+                PictureHeadline::ShortUntilRetry
+            } else if shortage.quota.is_some() {
                 PictureHeadline::ShortQuota
             } else {
                 PictureHeadline::Short

@@ -13,6 +13,7 @@ use crate::traffic::TrafficGenerator;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::wire::Note;
+use crate::wire::observer_notes::RequestNote;
 
 use super::past_state::{end_of_facts, facts_before};
 
@@ -108,13 +109,12 @@ fn client_route(
     // waiting.
     let will_fail = hops.len() > 1 && traffic.rate() > 0 && hops.iter().any(|(_, is_up)| !is_up);
     let state = if will_fail { ElementState::Lost } else { client_state(cx, traffic) };
-    // A Service whose pods are all down or hang fails every request, while other losses are intermittent.
-    let blocked = services.iter().position(|key| is_unresponsive(cx, key, down));
-    let last = cx.seen.request_paths.of(&client.name).and_then(|paths| paths.lost.as_ref());
-    let last = services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
-    // A request that fails at an inner Service does not reach a blocked one behind it.
-    let inner = last.filter(|hop| *hop > 0);
-    let breaks_at = blocked.into_iter().chain(inner).min().unwrap_or(0);
+    // Some requests fail at the first Service whenever one of its nodes is down. That is where the route breaks only
+    // if none of its pods answers.
+    let failed = furthest_failure(cx, &client.name, &services)
+        .filter(|hop| *hop > 0 || is_unresponsive(cx, &client.service, down));
+    let first_down = hops.iter().position(|(_, is_up)| !is_up);
+    let breaks_at = first_down.into_iter().chain(failed).min().unwrap_or(0);
     let orders_here = |other: &TrafficGenerator| {
         other.client().service == client.service && !other.client().through.is_empty()
     };
@@ -129,6 +129,18 @@ fn client_route(
             && cx.run.sim().world().clients().iter().any(orders_here),
         stop_reason: None,
     }
+}
+
+/// The furthest of `services` at which the client has just lost a request, or else the one of its last loss.
+fn furthest_failure(cx: &ViewContext<'_>, client: &Str, services: &[&ObjectKey]) -> Option<usize> {
+    let hop = |request: &RequestNote| services.iter().position(|key| request.told_of() == *key);
+    let recent = facts_before(cx, end_of_facts(cx))
+        .take_while(|(_, fact)| cx.run.now().since(fact.at) <= RECENT_LOSS_WINDOW);
+    let hops = recent.filter_map(|(_, fact)| {
+        let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
+        if request.client == *client { hop(request) } else { None }
+    });
+    hops.max().or_else(|| hop(&cx.seen.request_paths.of(client)?.lost.as_ref()?.end))
 }
 
 fn is_unresponsive(cx: &ViewContext<'_>, service: &ObjectKey, down: &OrderedSet<&Str>) -> bool {
