@@ -2,6 +2,7 @@
 //! that the verdict, `explain` and `curl` agree.
 
 mod dump_excuses;
+mod dump_passwords;
 mod manifests_over_dump;
 mod omitted_values;
 mod routes;

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Object, ObjectKey, ObjectReference};
 use crate::kernel::SimTime;
-use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact, explain};
+use crate::observe::{Fact, FactId, FactKind, Observation, explain};
 use crate::scenario::expect::Expectation;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::simulation_texts::Lang;
@@ -102,11 +102,8 @@ fn root_cause(
 }
 
 fn is_problem(id: FactId, observation: &Observation) -> bool {
-    let fields = observation
-        .facts
-        .get(id)
-        .map(|fact| describe_fact(fact, &observation.directory))
-        .unwrap_or_default();
+    let fields =
+        observation.facts.get(id).map(|fact| observation.describe(fact)).unwrap_or_default();
     fields.iter().any(|fields| format_fact(fields, Lang::En).0.is_trouble())
 }
 
@@ -117,6 +114,6 @@ pub fn describe_cause(
     lang: Lang,
 ) -> Option<(SimTime, String)> {
     let fact = observation.facts.get(id)?;
-    let fields = describe_fact(fact, &observation.directory);
+    let fields = observation.describe(fact);
     Some((fact.at, format_fact(fields.first()?, lang).1))
 }

@@ -156,11 +156,12 @@ pub fn located_reason_lines(
             || !in_full && matches!(cause, VerdictCause::Caveat(_));
         if !in_full && let VerdictCause::Command(CommandFailure::Answer(errors)) = cause {
             let refused = |detail: String| {
+                let detail = run.hide_passwords(detail);
                 (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
             };
             lines.extend(command_errors::list_errors(errors, run, lang).into_iter().map(refused));
         } else if let VerdictCause::Untested(untested) = cause {
-            lines.push((reason.status, locate(untested)));
+            lines.push((reason.status, run.hide_passwords(locate(untested))));
         } else if !is_listed_elsewhere {
             lines.push((reason.status, describe_cause(cause, run, report, lang)));
         }
@@ -196,6 +197,10 @@ fn describe_down_with_node(keys: &[ObjectKey], run: &Run, lang: Lang) -> String 
 }
 
 pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -> String {
+    run.hide_passwords(cause_text(cause, run, report, lang))
+}
+
+fn cause_text(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -> String {
     match cause {
         VerdictCause::Expectation(number) => {
             let title = run
@@ -273,9 +278,11 @@ pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> Strin
 
 pub fn describe_failure(failure: &CommandFailure, run: &Run, lang: Lang) -> String {
     match failure {
-        CommandFailure::Answer(detail) => {
-            with_order_hint(&without_repeats(detail, "; "), run, lang)
-        }
+        CommandFailure::Answer(detail) => with_order_hint(
+            &without_repeats(&run.hide_passwords(detail.to_string()), "; "),
+            run,
+            lang,
+        ),
         CommandFailure::Step(fact) => {
             let description = run
                 .seen()

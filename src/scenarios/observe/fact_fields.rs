@@ -68,6 +68,19 @@ pub fn describe_fact(fact: &Fact, directory: &Directory) -> Vec<FactFields> {
     }
 }
 
+impl super::Observation {
+    /// Like [`describe_fact`], but without the passwords of a cluster dump.
+    pub fn describe(&self, fact: &Fact) -> Vec<FactFields> {
+        let mut entries = describe_fact(fact, &self.directory);
+        let values = entries.iter_mut().flat_map(|entry| &mut entry.fields).map(|(_, value)| value);
+        // Most values are names and numbers. Only a message can quote a command.
+        for value in values.filter(|value| value.contains(' ')) {
+            *value = self.passwords.hide(std::mem::take(value));
+        }
+        entries
+    }
+}
+
 fn describe_change(change: &ObjectChange, now: Time) -> Vec<FactFields> {
     match (&change.old, &change.new) {
         (_, Some(Object::Event(event))) => {

@@ -22,6 +22,7 @@
 //! | `active_faults` | the faults that make processes and pods unresponsive |
 //! | `stopped_leaders` | the leaders that have crashed, or have been paused for too long |
 //! | `fact_fields` | structured descriptions of facts |
+//! | `dump_passwords` | what reports must not print of a cluster dump |
 //! | `message_log` `timer_names` | recent messages and API calls; timer names |
 //! | `election_log` | the steps of the latest elections, by Raft and by Lease |
 //! | `etcd_nospace_alarm` | detection of the NOSPACE alarm |
@@ -60,6 +61,7 @@ mod causal_chain;
 mod causal_graph;
 mod command_runs;
 mod committed_state;
+mod dump_passwords;
 pub mod election_log;
 mod endpoint_slice_index;
 #[expect(missing_docs, reason = "`prova` does not export the checkers")]
@@ -96,6 +98,7 @@ pub use availability_stats::{Metrics, RequestCounts, WonElection};
 pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
 pub use command_runs::CommandRun;
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
+pub use dump_passwords::DumpPasswords;
 pub use etcd_checks::{
     EtcdChecks, Evidence, InspectMember, LoadOutcomeCounts, LoadSamples, ObservedMemberState,
     StoreBaseline,
@@ -142,6 +145,8 @@ pub struct Observation {
     /// The names and roles of the actors.
     #[doc(hidden)]
     pub directory: Directory,
+    /// What reports must not print of the cluster dump.
+    pub passwords: Arc<DumpPasswords>,
     /// All objects at the last committed revision.
     pub model: CommittedState,
     /// etcd's key counts by prefix, if enabled.
@@ -215,6 +220,7 @@ impl Observation {
         Observation {
             elections: ElectionLog::new(&directory, brief),
             directory,
+            passwords: Arc::default(),
             model: CommittedState::new(brief),
             folders: None,
             facts: FactStore::new(brief),

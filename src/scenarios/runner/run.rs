@@ -31,7 +31,7 @@ use crate::kernel::{
     Digest, Livelock, NoopObserver, NoteDetailLevel, Observer, OrderedMap, Sim, SimTime, Slot,
     Span, intervention,
 };
-use crate::observe::{InvariantViolation, Observation};
+use crate::observe::{DumpPasswords, InvariantViolation, Observation};
 use crate::scenario::context::{ActiveFaults, StepContext};
 use crate::scenario::plan::Plan;
 use crate::wire::kube_proxy_messages::ProxyIn;
@@ -169,6 +169,12 @@ impl Run {
                 observation.enable_etcd_checks(sim.world());
             }
         }
+        if let Some((observation, dump)) = observation.as_mut().zip(plan.cluster.snapshot.as_ref())
+        {
+            let later = plan.steps.iter().flat_map(|step| &step.objects);
+            let manifests = plan.objects.iter().chain(later);
+            observation.passwords = Arc::new(DumpPasswords::new(&dump.objects, manifests));
+        }
         sim.boot();
         if let Some(snapshot) = &spec.snapshot {
             let machines =
@@ -232,6 +238,14 @@ impl Run {
     /// The recorded observation, or `None` if the run is not observed.
     pub fn seen(&self) -> Option<&Observation> {
         self.observation.as_deref()
+    }
+
+    /// The text with `…` in place of each password of the cluster dump.
+    pub fn hide_passwords(&self, text: String) -> String {
+        match self.seen() {
+            Some(observation) => observation.passwords.hide(text),
+            None => text,
+        }
     }
 
     /// Prepares for frame-by-frame display by counting etcd keys incrementally in a large cluster.

@@ -58,7 +58,7 @@ impl<'r> Explainer<'r> {
     pub(super) fn text(&self, key: impl Key, args: Args<'_>) -> String {
         let args: Vec<(&str, String)> =
             args.iter().map(|(name, value)| (*name, value.to_string())).collect();
-        key.fill(self.lang, &args)
+        self.observation.passwords.hide(key.fill(self.lang, &args))
     }
 
     pub(super) fn problem(&self, key: impl Key, args: Args<'_>) -> Finding {

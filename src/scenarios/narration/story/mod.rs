@@ -43,7 +43,7 @@ use crate::LineSeverity;
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _};
 use crate::fact_sentence::{describe_target, field, format_fact};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_fact};
+use crate::observe::{Fact, FactFields, FactId, FactKind, Observation};
 use crate::runner::Run;
 use crate::scenario::Plan;
 use crate::scenario::default_scenario::trial_of;
@@ -227,7 +227,7 @@ impl Story {
             }
         }
 
-        let mut aspects = describe_fact(fact, &observation.directory);
+        let mut aspects = observation.describe(fact);
         // Report a restart before the readiness change that is in the same status update.
         aspects.stable_sort_by_key(|fields| fields.what != "pod.restarted");
         for fields in &aspects {

@@ -4,7 +4,7 @@ use crate::narration::LineSeverity;
 use crate::narration::client_names::process_name;
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::story::{Highlight, Story, column_width};
-use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact};
+use crate::observe::{Fact, FactId, FactKind, Observation};
 use crate::runner::{Checkpoint, Run};
 use crate::scenario::Plan;
 
@@ -60,7 +60,7 @@ impl<'s> Narrator<'s> {
 
     fn print_fact(&mut self, fact: &Fact, observation: &Observation) {
         let lang = self.screen.lang;
-        for fields in describe_fact(fact, &observation.directory) {
+        for fields in observation.describe(fact) {
             if crate::dashboard::notable_facts::is_unchanged(&fields) {
                 continue;
             }

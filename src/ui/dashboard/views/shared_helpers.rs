@@ -11,9 +11,7 @@ use crate::kernel::{ActorState, OrderedMap, SimTime, Slot};
 use crate::narration::client_names::{self, client_name};
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::{LineSeverity, number_format};
-use crate::observe::{
-    CommittedState, Fact, FactFields, PodHealth, PodState, PodStateGroup, describe_fact,
-};
+use crate::observe::{CommittedState, Fact, FactFields, PodHealth, PodState, PodStateGroup};
 use crate::ui_texts::dashboard::views::headlines::CollapsedRowText;
 use crate::ui_texts::dashboard::views::objects::ObjectViewText;
 use crate::ui_texts::{Key as _, Lang};
@@ -82,7 +80,7 @@ pub(super) fn process_name(cx: &ViewContext<'_>, slot: crate::kernel::Slot) -> S
 
 /// Returns the fields that describe a recorded fact, with client names translated into the display language.
 pub(super) fn fact_fields(fact: &Fact, cx: &ViewContext<'_>) -> Vec<FactFields> {
-    let mut entries = describe_fact(fact, &cx.seen.directory);
+    let mut entries = cx.seen.describe(fact);
     let fields = entries.iter_mut().flat_map(|entry| &mut entry.fields);
     for (_, client) in fields.filter(|(name, _)| *name == "client") {
         let name = client_name(cx.lang, client).to_owned();

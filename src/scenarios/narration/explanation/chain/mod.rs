@@ -26,7 +26,7 @@ use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, ObjectKey};
 use crate::fact_sentence::format_fact;
 use crate::kernel::{SimTime, Span};
-use crate::observe::{FactFields, FactId, describe_fact};
+use crate::observe::{FactFields, FactId};
 use crate::simulation_texts::waits::ChainText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
@@ -282,7 +282,7 @@ impl Explainer<'_> {
     }
 
     fn fields(&self, id: FactId) -> Option<FactFields> {
-        describe_fact(self.fact(id)?, &self.observation.directory).into_iter().next()
+        self.observation.describe(self.fact(id)?).into_iter().next()
     }
 
     /// Whether a fact should be shown in the chain. Uninformative changes, the initial leader elections and

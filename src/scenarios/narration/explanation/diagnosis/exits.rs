@@ -63,7 +63,7 @@ impl Explainer<'_> {
             ("code", &exit.exit_code),
             ("span", &self.lifetime(exit)),
             ("line", &line),
-            ("command", &quote(&[&container.command[..], &container.args].concat().join(" "))),
+            ("command", &self.quote_command(container)),
         ];
         let memory_limit = container.resources.limits.get(&names::MEMORY);
         if exit.reason == "OOMKilled" {
@@ -155,7 +155,7 @@ impl Explainer<'_> {
         } else {
             (ContainerDiagnosis::StartError, "command")
         };
-        let command = quote(&[&container.command[..], &container.args].concat().join(" "));
+        let command = self.quote_command(container);
         let args: Args<'_> = &[
             ("name", &container.name),
             ("command", &command),
@@ -185,8 +185,8 @@ impl Explainer<'_> {
     fn crash_finding(&self, pod: &Pod, reason: &CrashReason) -> Finding {
         let (tr, en) = reason.kind.templates();
         let args = [("subject", quote(&reason.subject)), ("value", quote(&reason.value))];
-        let finding =
-            Finding::new(FindingLevel::Problem, LocalizedText { tr, en }.fill(self.lang, &args));
+        let text = self.run.hide_passwords(LocalizedText { tr, en }.fill(self.lang, &args));
+        let finding = Finding::new(FindingLevel::Problem, text);
         let server = (reason.kind == CrashKind::UnreachableServer)
             .then(|| self.server_problem(&pod.metadata.namespace, &reason.subject));
         let denial = (reason.kind == CrashKind::OwnPodUnreadable).then(|| self.account_denial(pod));

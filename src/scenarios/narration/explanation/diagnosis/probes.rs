@@ -3,6 +3,7 @@
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
 use crate::api::{Container, IntOrString, Kind, Pod};
 use crate::kernel::{SimTime, Span};
+use crate::observe::DumpPasswords;
 use crate::runner::{ClosedPort, closed_port, container_with_unknown_probe_port};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::ProbeDiagnosis;
@@ -41,7 +42,7 @@ fn probed_port(probe: &Probe) -> Option<IntOrString> {
 }
 
 /// Formats a probe's handler with the field names of the manifest.
-fn format_handler(probe: &Probe) -> String {
+fn format_handler(probe: &Probe, passwords: &DumpPasswords) -> String {
     let port = probed_port(probe).map(|port| port.to_string()).unwrap_or_default();
     match (&probe.http_get, &probe.exec) {
         (Some(get), _) => {
@@ -51,7 +52,9 @@ fn format_handler(probe: &Probe) -> String {
                 if get.path.is_empty() { "/" } else { &get.path }
             )
         }
-        (None, Some(exec)) => format!("exec {}", quote(&exec.command.join(" "))),
+        (None, Some(exec)) => {
+            format!("exec {}", quote(&passwords.show_command(exec.command.iter())))
+        }
         (None, None) if probe.grpc.is_some() => format!("grpc port {port}"),
         (None, None) => format!("tcpSocket port {port}"),
     }
@@ -194,8 +197,11 @@ impl Explainer<'_> {
             "readinessProbe"
         };
         let (field, probe) = probes_of(container).find(|(field, _)| *field == wanted)?;
-        let args: Args<'_> =
-            &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("probe", &field),
+            ("handler", &format_handler(probe, &self.observation.passwords)),
+        ];
         let warm_up = self.runs(id).last().map_or(Span::ZERO, |run| run.model.ready_after);
         let successes = u64::try_from(probe.success_threshold).unwrap_or(1);
         let probing = seconds(probe.period_seconds).saturating_mul(successes) + Span::secs(1);
@@ -277,8 +283,11 @@ impl Explainer<'_> {
         let (field, probe) = probes_of(container).find(|(field, _)| *field == field_of(kind))?;
         let sent = killed.saturating_sub(seconds(probe.timeout_seconds));
         let reason = self.probe_failure(id, (field, probe), (started, ended), sent);
-        let args: Args<'_> =
-            &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("probe", &field),
+            ("handler", &format_handler(probe, &self.observation.passwords)),
+        ];
         let cause = reason.as_ref().and_then(|reason| reason.cause);
         let since = cause.map_or(started, |fault| self.time_of(fault).max(started));
         let killed = Some(SimTime::ZERO + Span::secs(killed.as_secs()));

@@ -215,8 +215,16 @@ impl Explainer<'_> {
         let old =
             sets.filter(|set| set.pod_spec() != deployment.pod_spec() && set.replicas() > Some(0));
         let fields = differing_fields(old.max_by_key(|set| set.replicas())?, deployment);
+        let has_dump = self.run.plan().cluster.snapshot.is_some();
         let changes = list(fields.iter().filter_map(|(path, old, new)| {
-            Some(quote(&format!("{}: {old} → {new}", path.strip_prefix("spec.template.spec.")?)))
+            let path = path.strip_prefix("spec.template.spec.")?;
+            // Any word of a dump's command may be a password.
+            let has_command = ["command", "args"].iter().any(|field| {
+                path.contains(&format!(".{field}")) || old.contains(&format!("\"{field}\":"))
+            });
+            let change =
+                if has_dump && has_command { path } else { &format!("{path}: {old} → {new}") };
+            Some(quote(change))
         }));
         (!changes.is_empty())
             .then(|| self.remark(WorkloadDiagnosis::TemplateChange, &[("changes", &changes)]))

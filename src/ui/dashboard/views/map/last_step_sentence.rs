@@ -5,7 +5,7 @@ use crate::dashboard::notable_facts::is_notable;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence::{format_fact, object_name};
-use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind, describe_fact};
+use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind};
 use crate::ui_texts::dashboard::views::last_step_sentences::{ActorNameText, StepDescriptionText};
 use crate::ui_texts::{Key as _, Lang};
 use crate::wire::Note;
@@ -44,7 +44,7 @@ fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
     let recent = recent.take_while(|(_, fact)| fact.at == now);
     let mut found = None;
     for (id, fact) in recent.filter(|(_, fact)| is_from_step(fact) && !cx.hides(fact)) {
-        let entries = describe_fact(fact, &cx.seen.directory);
+        let entries = cx.seen.describe(fact);
         let Some(entry) = entries.iter().find(|entry| is_notable(std::slice::from_ref(*entry)))
         else {
             continue;

@@ -13,7 +13,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::explanation::waits_before;
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::number_format;
-use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
+use crate::observe::{Fact, FactFields, FactId, FactKind};
 use crate::scenario::steps::Action;
 use crate::ui_texts::dashboard::views::cluster_picture::{DisruptionText, PictureLogText};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
@@ -123,7 +123,7 @@ fn describe_event(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<Strin
         return None;
     }
     describe_disruption(cx, id, fact).or_else(|| {
-        let described = describe_fact(fact, &cx.seen.directory);
+        let described = cx.seen.describe(fact);
         described.iter().find_map(|fields| format_event_line(cx, (id, fact), fields))
     })
 }
@@ -151,7 +151,7 @@ fn continues_command(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> bool {
 /// election timeout.
 fn with_wait(cx: &ViewContext<'_>, id: FactId, mut entry: RecentEvent) -> RecentEvent {
     let fact = cx.seen.facts.get(id).filter(|_| !cx.hides_answers);
-    let fields = fact.map(|fact| describe_fact(fact, &cx.seen.directory)).unwrap_or_default();
+    let fields = fact.map(|fact| cx.seen.describe(fact)).unwrap_or_default();
     let is_timeout = fields.iter().any(|fields| {
         [("status", "Unknown"), ("reason", "TaintManagerEviction"), ("role", "leader")]
             .iter()
@@ -208,7 +208,7 @@ fn affected_targets(cx: &ViewContext<'_>, fact: &Fact) -> Vec<Target> {
         }
         FactKind::Noted(Note::Raft(_)) => vec![Target::Process(fact.actor)],
         FactKind::Noted(_) | FactKind::Changed(_) => {
-            let described = describe_fact(fact, &cx.seen.directory).into_iter();
+            let described = cx.seen.describe(fact).into_iter();
             described
                 .filter_map(|fields| fields.object)
                 .map(|(kind, key)| Target::Object(kind, key))
