@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `apply NAME \| PARAMETER=VALUE …` | an object of `objects.templates` |
 //! | `dumped NAME \| …` | an object that has run for 60 s in the dump from which the run starts |
+//! | `helm` | Helm has installed the dumped objects |
 //! | `at TIME ACTION`, `at TIME apply …` | a step |
 //! | `until TIME` | the end of the run, by default 100 s |
 //! | `with FIELD: VALUE` | another field of the scenario |
@@ -76,6 +77,7 @@ struct Row {
     fields: Vec<String>,
     until: Option<String>,
     is_plain: bool,
+    is_helm: bool,
     verdict: String,
     phrases: Vec<String>,
     omitted_phrases: Vec<String>,
@@ -97,6 +99,7 @@ impl Row {
             }
             ("until", time) => self.until = Some(time.to_owned()),
             ("with", field) => self.fields.push(format!("{field},")),
+            ("helm", _) => self.is_helm = true,
             ("plain", _) => self.is_plain = true,
             ("=>", verdict) => self.verdict = verdict.to_owned(),
             ("says", phrase) => self.phrases.push(phrase.to_owned()),
@@ -119,7 +122,12 @@ impl Row {
 
     /// Describes how the run differs from the row, if it does.
     fn mismatch(&self) -> Option<String> {
-        let dump = if self.dumped.is_empty() { String::new() } else { dump_of(&self.dumped) };
+        let mut dump = if self.dumped.is_empty() { String::new() } else { dump_of(&self.dumped) };
+        if self.is_helm {
+            let last_applied = "kubectl.kubernetes.io/last-applied-configuration:";
+            dump =
+                dump.replace(last_applied, "meta.helm.sh/release-name: a\n      example.com/copy:");
+        }
         let sources = InMemorySources::new()
             .with("dump.yaml", dump)
             .with("a.yaml", format!("---\n{}", self.objects.join("\n---\n")))

@@ -101,7 +101,7 @@ pub use final_health::{
     dump_baseline::is_deadline_untested,
     has_failed_recently, is_built_in_finalizer,
     jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs},
-    past_failures::{PastFailure, cron_job_failure},
+    past_failures::{PastFailure, StartFailure, cron_job_failure},
     pod_faults::{
         JobObstacle, OVERLOAD_LATENCY, PodDegradation, degradation, has_recent_restart,
         is_left_on_removed_node, job_obstacle, node_of,

@@ -1,5 +1,5 @@
-//! Tests which failures `run` and `fits` disregard because of a cluster dump or `--ignore`, and that a passing
-//! run names the changes that it did not exercise.
+//! Tests which failures `run` and `fits` disregard because of a cluster dump or `--ignore`, and that a
+//! changed ConfigMap is tried.
 
 use std::path::PathBuf;
 
@@ -68,14 +68,14 @@ const ROUTES: [&str; 4] =
     ["run new.yaml -q --until 90s", RUN, "run dump.yaml maps.yaml new.yaml -q --until 90s", FITS];
 
 /// The exit code of a command line, and its outputs on one line.
-fn call(dir: &PathBuf, line: &str) -> (i32, String) {
+pub(super) fn call(dir: &PathBuf, line: &str) -> (i32, String) {
     let done = prova(&["--lang", "en"].into_iter().chain(line.split(' ')).collect::<Vec<_>>(), dir);
     let text = stdout_text(&done) + &stderr_text(&done);
     (process_exit_code(&done), text.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 #[track_caller]
-fn assert_call(dir: &PathBuf, line: &str, code: i32, phrase: &str) -> String {
+pub(super) fn assert_call(dir: &PathBuf, line: &str, code: i32, phrase: &str) -> String {
     let (actual, text) = call(dir, line);
     assert!(actual == code && text.contains(phrase), "{line}: {actual}: {text}");
     text
@@ -335,13 +335,13 @@ fn an_ignored_cron_job_may_fail() {
 }
 
 #[test]
-fn a_pass_names_the_configuration_that_no_pod_has_loaded() {
+fn a_changed_config_map_is_tried_although_it_restarts_no_pod() {
     let dir = dumped("excuses-untried");
     write_edited(&dir, &[NO_SEMICOLON]);
     for route in &ROUTES[1..] {
-        assert_call(&dir, route, 0, "configmap/site. To try it");
+        assert_call(&dir, route, 1, "with the new content of configmap/site");
     }
-    write_edited(&dir, &[ROLLOUT]);
+    write_edited(&dir, &[]);
     assert!(!assert_call(&dir, RUN, 0, "").contains("not tried"));
 }
 
@@ -364,7 +364,9 @@ fn the_namespace_option_applies_manifests_to_their_namesakes_and_is_recorded() {
     write_edited(&dir, &[]);
     assert_call(&dir, RUN, 0, "`-n shop`");
     // The dump keeps the manifest's variables, so no pod of `web` is replaced.
-    assert_call(&dir, &format!("{RUN} -n shop"), 0, "site. To try it");
+    let sets = "kubectl dump.yaml new.yaml --set namespace=shop --at 60s -- get rs -n shop -o name";
+    assert_eq!(assert_call(&dir, sets, 0, "").matches("/web-").count(), 1);
+    assert!(!assert_call(&dir, &format!("{RUN} -n shop"), 0, "").contains("`-n shop`"));
     write_edited(&dir, &[WRONG_PORT]);
     assert_call(&dir, &format!("{RUN} -n shop --ignore shop/api --record r.jsonl"), 0, "Ignored: ");
     assert_call(&dir, "replay r.jsonl", 0, "");

@@ -3,7 +3,7 @@
 use crate::api::{Kind, ObjectKey};
 use crate::number_format::compact_timestamp;
 use crate::object_state::name;
-use crate::runner::PastFailure;
+use crate::runner::{PastFailure, StartFailure};
 use crate::simulation_texts::{Key as _, Lang, texts};
 
 texts! {
@@ -14,6 +14,10 @@ texts! {
         Replaced { tr: "{object}: {count} Job bitemeden yenisiyle değiştirildi (concurrencyPolicy: Replace)", en: "{object}: {count} Job(s) (was|were) replaced before finishing (concurrencyPolicy: Replace)" },
         NeverCompleted { tr: "{object}: zamanı geldiği hâlde hiçbir Job tamamlanmadı{why}", en: "{object}: it was due, but no Job completed{why}" },
         Refused { tr: "{object}: {at} anından beri yeni Job oluşturamıyor{why}", en: "{object}: every new Job has been refused since {at}{why}" },
+        NewContent { tr: "{object}, {names} içeriği değiştiği için bir sonraki başlatılışında çalışmayacak: denemede {why}", en: "{object} will fail at its next start, with the new content of {names}: in a trial, {why}" },
+        TrialExited { tr: "{name} konteyneri sonlandı{why}", en: "container {name} exited{why}" },
+        TrialPortClosed { tr: "yeni pod, {port} portuna gelen bağlantıları reddetti", en: "the new pod refused connections to port {port}" },
+        TrialUnready { tr: "yeni pod hazır olmadı", en: "the new pod did not become ready" },
         Terminating { tr: "silme tamamlanmıyor", en: "its deletion does not end" },
         Untried { tr: "Koşu boyunca hiç Job başlatmadığı için çalıştığı varsayıldı: {names}. Denemek için bir create_job adımı ekleyin.", en: "Assumed to work, as no Job was started during the run: {names}. To try one, add a create_job step." },
         DownWithNode { tr: "Yalnızca bir adımın devre dışı bıraktığı düğümlerde çalışmadığı için sonuca katılmadı: {names}", en: "Not counted, as only pods on nodes that a step took down are affected: {names}" },
@@ -47,6 +51,20 @@ pub(crate) fn describe_past_failure(
         }
         PastFailure::Refused(since, error) => {
             OutcomeText::Refused.fill(lang, &[object, time(*since), detail(Some(error))])
+        }
+        PastFailure::NewContent(configs, failure) => {
+            let why = match failure {
+                StartFailure::Exited { container, line } => {
+                    let line = detail(Some(line.as_str()).filter(|line| !line.is_empty()));
+                    OutcomeText::TrialExited.fill(lang, &[("name", container.to_string()), line])
+                }
+                StartFailure::PortClosed(port) => {
+                    OutcomeText::TrialPortClosed.fill(lang, &[("port", port.to_string())])
+                }
+                StartFailure::Unready => OutcomeText::TrialUnready.text(lang).to_owned(),
+            };
+            let names = super::list_objects(configs.iter().map(|(kind, key)| (*kind, key)), lang);
+            OutcomeText::NewContent.fill(lang, &[object, ("names", names), ("why", why)])
         }
         PastFailure::NeverCompleted(error) => {
             OutcomeText::NeverCompleted.fill(lang, &[object, detail(error.as_deref())])

@@ -21,7 +21,7 @@ use super::jobs::{cron_job_history, failure_condition, recent_jobs};
 use super::object_index::FinalStateIndex;
 use super::{ObjectId, is_top_level};
 
-/// A failure that no object shows any more.
+/// A failure that no object shows at the end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PastFailure {
     /// This Job failed, and was removed later.
@@ -36,6 +36,19 @@ pub enum PastFailure {
     NeverCompleted(Option<Str>),
     /// Since this time, the API server has refused every Job of a CronJob, last with this error.
     Refused(SimTime, Str),
+    /// In a trial, a workload could not start with the new content of these ConfigMaps and Secrets.
+    NewContent(Vec<(Kind, ObjectKey)>, StartFailure),
+}
+
+/// How a new pod failed in a trial.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StartFailure {
+    /// A container exited, with this error or last line of its log.
+    Exited { container: Str, line: String },
+    /// The pod is ready, but refuses this port of a Service.
+    PortClosed(i32),
+    /// The pod did not become ready.
+    Unready,
 }
 
 pub(super) fn past_failures(

@@ -149,6 +149,7 @@ fn may_have_skipped_a_server(run: &Run, pod: &Pod, has_no_port: bool) -> bool {
         ProgramFinding::Assumed(guess) => has_no_port && guess.kind == prova_shell::GuessKind::Exit,
         ProgramFinding::AssumedRequestCost { .. }
         | ProgramFinding::DelayedRequests
+        | ProgramFinding::ExcusedExit(_)
         | ProgramFinding::UnsentLoad(_) => false,
     })
 }

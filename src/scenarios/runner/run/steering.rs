@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use crate::action_journal::UserAction;
+use crate::cluster::ActorRole;
 use crate::judge::ExpectationEvaluator;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, Span};
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange};
 use crate::scenario::plan::Plan;
+use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
 use super::Run;
 use super::scheduled_actions::AgendaEntry;
@@ -18,6 +20,18 @@ impl Run {
     pub fn act_at(&mut self, at: SimTime, action: UserAction) {
         self.schedule(at, AgendaEntry::Action(self.actions.len()));
         self.actions.push(at, action);
+    }
+
+    /// Starts these commands, which are no steps and so excuse no failure, and then plays for `span`.
+    pub(crate) fn play_commands(&mut self, commands: Vec<KubectlCommand>, span: Span) {
+        if commands.is_empty() {
+            return;
+        }
+        let kubectl = self.sim.world().directory().slot(ActorRole::Kubectl);
+        for command in commands {
+            self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
+        }
+        self.play_on(span);
     }
 
     /// Switches to the expectations and caveats of `plan`, whose steps must already be executed or scheduled

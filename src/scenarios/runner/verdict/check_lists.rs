@@ -4,10 +4,11 @@
 use super::combine::Stage;
 use super::{
     assumptions, blocked_deletions, blocked_hooks, caller_addresses, changed_policies, claim_data,
-    counterfactuals, drains, dump_changes, eviction_loops, expectations, exposed_jobs,
-    failing_clients, ignored_ingresses, lost_data, lost_references, lost_services,
+    config_trials, counterfactuals, drains, dump_changes, eviction_loops, expectations,
+    exposed_jobs, failing_clients, ignored_ingresses, lost_data, lost_references, lost_services,
     missing_separators, omitted_kinds, omitted_references, open_questions, program_findings,
-    relevant_caveats, run_conditions, uncalled_webhooks, unhealthy_objects, unsimulated_ingresses,
+    relevant_caveats, removed_fields, run_conditions, uncalled_webhooks, unhealthy_objects,
+    unsimulated_ingresses,
 };
 
 /// The checks of a scenario with expectations, which decide its verdict.
@@ -41,6 +42,8 @@ pub(super) const SCENARIO_CHECKS: &[Stage] = &[
         missing_separators::CHECK,
         blocked_hooks::CHECK,
     ]),
+    // This check compares replays with all earlier findings.
+    Stage::UnlessFailed(&[removed_fields::CHECK]),
 ];
 
 /// The checks of plain manifests, and of a scenario without expectations. Every command must succeed, and every
@@ -87,8 +90,11 @@ pub(super) const MANIFEST_CHECKS: &[Stage] = &[
     Stage::IfPassed(&[lost_services::MANIFEST_CHECK, changed_policies::MANIFEST_CHECK]),
     Stage::UnlessFailed(&[
         claim_data::MANIFEST_CHECK,
+        config_trials::CHECK,
         exposed_jobs::CHECK,
         missing_separators::CHECK,
         blocked_hooks::CHECK,
     ]),
+    // This check compares replays with all earlier findings.
+    Stage::UnlessFailed(&[removed_fields::CHECK]),
 ];

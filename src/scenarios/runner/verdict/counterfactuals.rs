@@ -100,6 +100,19 @@ fn play_to_end(mut replay: Run) -> Run {
     replay
 }
 
+/// Plays another plan with the seed and the user's actions of `run`, up to the same time.
+pub(super) fn replay_plan(run: &Run, plan: Plan) -> Option<Run> {
+    let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
+    let mut replay = Run::new(Arc::new(Plan { until: run.now(), ..plan }), options).ok()?;
+    replay.sync_actions(run.actions());
+    replay.replays = VerdictReplays { inherited: Some(Vec::new()), ..run.replays.start() };
+    Some(play_to_end(replay))
+}
+
+pub(super) const fn is_replay(run: &Run) -> bool {
+    run.replays.inherited.is_some()
+}
+
 /// Adds the workloads with a recent restart that also happens without the steps that preceded it.
 pub(super) fn add_uncaused_restarts(run: &Run, health: &mut FinalHealth) {
     let Some(model) = run.seen().filter(|_| run.is_over()).map(|seen| &seen.model) else { return };
@@ -154,21 +167,18 @@ fn pull_times(cx: &CheckContext<'_>) -> Vec<Finding> {
     let mut late = failed(&cx.earlier);
     late.retain(|workload| observation.outcomes.timed_out.contains_key(workload));
     if late.is_empty()
-        || run.replays.inherited.is_some()
+        || is_replay(run)
         || INSTANT_PULLS.iter().all(|(name, _)| run.plan().cluster.settings.contains_key(*name))
     {
         return Vec::new();
     }
     let certain = cached(&run.replays.certain_failures, run, || {
-        let mut plan = Plan { until: run.now(), ..Plan::clone(run.plan()) };
+        let mut plan = Plan::clone(run.plan());
         for (name, value) in INSTANT_PULLS {
             plan.cluster.settings.entry(name.to_owned()).or_insert(value.to_owned());
         }
-        let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
-        let Ok(mut replay) = Run::new(Arc::new(plan), options) else { return late.clone() };
-        replay.sync_actions(run.actions());
-        replay.replays = VerdictReplays { inherited: Some(Vec::new()), ..run.replays.start() };
-        failed(&play_to_end(replay).report().verdict)
+        let Some(replay) = replay_plan(run, plan) else { return late.clone() };
+        failed(&replay.report().verdict)
     });
     let mut findings = Vec::new();
     for workload in late.iter().filter(|workload| !certain.contains(workload)) {

@@ -19,7 +19,7 @@ use crate::wire::process_messages::referenced_objects;
 
 use super::check::{Check, CheckContext, Finding};
 use super::open_questions::object_name;
-use super::{Assumption, Untested, lost_sources};
+use super::{Assumption, Untested, lost_sources, moved_mounts, removed_fields};
 
 pub(super) const CHECK: Check = Check { name: "changed-workloads", find };
 
@@ -31,8 +31,8 @@ const PRIVILEGES_CHANGED: LocalizedText = LocalizedText {
 /// A workload of the cluster dump, with its pod spec there and at the end of the run.
 pub(super) struct DumpedWorkload<'r> {
     pub(super) id: WorkloadId,
-    before: &'r PodSpec,
-    after: &'r PodSpec,
+    pub(super) before: &'r PodSpec,
+    pub(super) after: &'r PodSpec,
 }
 
 pub(super) fn indexed_containers(
@@ -106,6 +106,7 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
         let workload = DumpedWorkload { id, before, after };
         found.extend(lost_sources::find(run, &workload));
         found.extend(changed_privileges(run, &workload));
+        found.extend(moved_mounts::find(run, &workload));
     }
     found.into_iter().map(Finding::untested).collect()
 }
@@ -125,7 +126,7 @@ fn changed_privileges(run: &Run, workload: &DumpedWorkload<'_>) -> Option<Untest
 }
 
 /// The applied objects that the dump has without a last-applied annotation. kubectl removes none of their fields,
-/// whereas Helm and server-side apply do so by records that the dump lacks.
+/// whereas server-side apply does so by records that the dump lacks. Helm's objects have a check of their own.
 pub(super) fn removed_field_assumption(run: &Run) -> Option<Assumption> {
     let plan = run.plan();
     let dump = plan.cluster.snapshot.as_ref()?;
@@ -143,9 +144,10 @@ pub(super) fn removed_field_assumption(run: &Run) -> Option<Assumption> {
             && !is_placeholder(object.meta())
             && !dump_omits(run, object.kind())
     });
+    let checked = removed_fields::helm_objects(run);
     let objects: Vec<_> = unrecorded
         .map(|object| (object.kind(), object.key()))
-        .filter(|id| applied.contains(id))
+        .filter(|id| applied.contains(id) && !checked.contains_key(id))
         .collect();
     (!objects.is_empty()).then_some(Assumption::NoFieldIsRemoved(objects))
 }

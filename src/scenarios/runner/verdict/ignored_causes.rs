@@ -20,7 +20,7 @@ pub(super) fn object_of_caveat(caveat: &Caveat) -> Option<ObjectKey> {
         .then(|| ObjectKey::new(subject.namespace.as_str(), subject.name.as_str()))
 }
 
-fn object_of_cause(cause: &VerdictCause) -> Option<ObjectKey> {
+pub(super) fn object_of_cause(cause: &VerdictCause) -> Option<ObjectKey> {
     if let VerdictCause::Object(_, key, _) | VerdictCause::Past(_, key, _) = cause {
         Some(key.clone())
     } else if let VerdictCause::Caveat(caveat) = cause {

@@ -86,6 +86,11 @@ fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
     all
 }
 
+/// What a guess or a caveat is about, such as a command, without the passwords of a cluster dump.
+fn shown(run: &Run, subject: &str) -> String {
+    run.seen().map_or_else(|| subject.to_owned(), |seen| seen.passwords.hide_in_excerpt(subject))
+}
+
 pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
     let mut all = findings(run);
     let port_guesses = assumed_ports::guesses(run);
@@ -110,9 +115,11 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
             ProgramFinding::NotSimulated(..)
             | ProgramFinding::AssumedRequestCost { .. }
             | ProgramFinding::DelayedRequests
+            | ProgramFinding::ExcusedExit(_)
             | ProgramFinding::UnsentLoad(_) => None,
         });
         let guesses = guesses.chain(ports.map(|(_, guess)| guess.clone()));
+        let guesses = guesses.map(|guess| Guess::new(guess.kind, &shown(run, &guess.subject)));
         let guesses: Vec<_> = guesses.collect::<OrderedSet<_>>().into_iter().collect();
         let (kind, key) = workload;
         (!guesses.is_empty()).then_some(Assumption::ProgramsBehave { kind, key, guesses })
@@ -148,8 +155,8 @@ fn check_scenario(cx: &CheckContext<'_>) -> Vec<Finding> {
     let declared = declared_ids(run);
     let mut all = unsent_loads(run);
     for (workload, findings) in findings(run) {
-        let mut skipped = skipped_feature(&workload, &findings);
-        let mut guessed = relied_on_guess(&workload, &findings);
+        let mut skipped = skipped_feature(run, &workload, &findings);
+        let mut guessed = relied_on_guess(run, &workload, &findings);
         if let Some(end) = assumed_end(run, &workload, &findings) {
             skipped = skipped.or(end.expected_failures);
             // Any expectation may depend on when a script ends.
@@ -175,9 +182,9 @@ fn check_manifests(cx: &CheckContext<'_>) -> Vec<Finding> {
     let mut all = unsent_loads(run);
     for (workload, findings) in findings(run) {
         let file = omitted_file(run, &workload)
-            .map(|(name, word)| container_caveat(&workload, name, word));
-        let mut skipped = skipped_feature(&workload, &findings).or(file);
-        let mut guessed = relied_on_guess(&workload, &findings);
+            .map(|(name, word)| container_caveat(run, &workload, name, word));
+        let mut skipped = skipped_feature(run, &workload, &findings).or(file);
+        let mut guessed = relied_on_guess(run, &workload, &findings);
         if let Some(end) = assumed_end(run, &workload, &findings) {
             skipped = skipped.or(end.expected_failures);
             if end.is_late || end.is_script && end.has_deadline {
@@ -222,27 +229,33 @@ fn is_expected(run: &Run, caveat: &Caveat) -> bool {
     run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false))
 }
 
-fn container_caveat(workload: &WorkloadId, name: &str, subject: &str) -> Caveat {
-    Caveat::about(workload, &format!("spec.containers[{name}] ({subject})"), CaveatKind::Fails)
+fn container_caveat(run: &Run, workload: &WorkloadId, name: &str, subject: &str) -> Caveat {
+    Caveat::about(
+        workload,
+        &format!("spec.containers[{name}] ({})", shown(run, subject)),
+        CaveatKind::Fails,
+    )
 }
 
 fn skipped_feature(
+    run: &Run,
     workload: &WorkloadId,
     findings: &OrderedSet<&ProgramFinding>,
 ) -> Option<Caveat> {
     findings.iter().find_map(|finding| {
         let ProgramFinding::NotSimulated(name, feature) = finding else { return None };
-        Some(container_caveat(workload, name, feature))
+        Some(container_caveat(run, workload, name, feature))
     })
 }
 
 fn relied_on_guess(
+    run: &Run,
     workload: &WorkloadId,
     findings: &OrderedSet<&ProgramFinding>,
 ) -> Option<Caveat> {
     findings.iter().find_map(|finding| {
         let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
-        Some(container_caveat(workload, name, &guess.subject))
+        Some(container_caveat(run, workload, name, &guess.subject))
     })
 }
 

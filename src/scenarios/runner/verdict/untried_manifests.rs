@@ -35,7 +35,7 @@ pub(super) fn used_configs(object: &Object) -> OrderedSet<ObjectId> {
 }
 
 /// When each existing ConfigMap and Secret got its content, if that was during the run.
-fn content_changes(observation: &Observation) -> OrderedMap<ObjectId, SimTime> {
+pub(super) fn content_changes(observation: &Observation) -> OrderedMap<ObjectId, SimTime> {
     let mut changes = OrderedMap::new();
     for (_, fact) in observation.facts.iter() {
         let FactKind::Changed(change) = &fact.what else { continue };
@@ -52,7 +52,7 @@ fn content_changes(observation: &Observation) -> OrderedMap<ObjectId, SimTime> {
 }
 
 /// Whether all containers of a pod started before `time`. Start times in a status have a precision of one second.
-fn has_started_before(pod: &Pod, time: SimTime) -> bool {
+pub(super) fn has_started_before(pod: &Pod, time: SimTime) -> bool {
     let statuses = &pod.status.container_statuses;
     !statuses.is_empty()
         && statuses.iter().all(|status| {
@@ -62,9 +62,17 @@ fn has_started_before(pod: &Pod, time: SimTime) -> bool {
         })
 }
 
-/// Lists the ConfigMaps and Secrets that changed after all pods of some workload had started with them. If the run
-/// starts from a cluster dump, also lists the applied ConfigMaps that nothing uses.
 pub(super) fn unloaded_config_assumption(run: &Run) -> Option<Assumption> {
+    if super::config_trials::applies_to(run) {
+        return None;
+    }
+    unloaded_configs(run, &OrderedSet::new())
+}
+
+/// Lists the ConfigMaps and Secrets that changed after all pods of some workload had started with them, unless that
+/// workload is among the `tried`. If the run starts from a cluster dump, also lists the applied ConfigMaps that nothing
+/// uses.
+pub(super) fn unloaded_configs(run: &Run, tried: &OrderedSet<ObjectId>) -> Option<Assumption> {
     let (observation, has_dump) = (run.seen()?, run.plan().cluster.snapshot.is_some());
     if !has_dump && !run.plan().expects_health {
         return None;
@@ -82,7 +90,8 @@ pub(super) fn unloaded_config_assumption(run: &Run) -> Option<Assumption> {
                 !has_started_before(pod, *time);
         }
     }
-    let stale = is_loaded.iter().filter(|(_, is_loaded)| !**is_loaded);
+    let stale =
+        is_loaded.iter().filter(|((_, user), is_loaded)| !**is_loaded && !tried.contains(user));
     let mut unloaded: OrderedSet<ObjectId> = stale.map(|((config, _), _)| config.clone()).collect();
     if has_dump {
         // The pods of a Job may already be deleted, so its references are read from its pod template.

@@ -45,6 +45,9 @@ impl Explainer<'_> {
                     replay.iter().flat_map(|run| explain(run, &job, self.lang).diagnosis);
                 return Some((*at, finding.because(diagnosis.flat_map(|job| job.reasons))));
             }
+            if matches!(failure, PastFailure::NewContent(..)) {
+                return Some((self.now, finding));
+            }
             let (PastFailure::Lost(at, _) | PastFailure::Restored(at)) = failure else {
                 return None;
             };
