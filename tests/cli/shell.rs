@@ -45,6 +45,16 @@ fn assert_prints(args: &str, script: &str, dir: &Path, expected: &str) -> String
 }
 
 #[test]
+fn the_role_view_may_read_the_metrics_of_its_namespace() {
+    let script = "kubectl create rolebinding v --clusterrole=view --user=vera > /dev/null
+        sleep 1
+        kubectl auth can-i list pods.metrics.k8s.io --as vera
+        kubectl auth can-i list pods.metrics.k8s.io --as vera -n kube-system
+        kubectl get clusterrole system:aggregated-metrics-reader -o jsonpath='{.rules[0].apiGroups[0]}'\n";
+    assert_prints("shell", script, &empty_folder("view-top"), "yes\nno\nmetrics.k8s.io");
+}
+
+#[test]
 fn background_writes_at_the_end_of_a_script_are_saved() {
     let dir = empty_folder("last-job");
     let script = "for name in a b c; do kubectl create cm $name > /dev/null; done &\n";

@@ -86,6 +86,9 @@ pub struct Config {
     /// Whether the server stores the bootstrap RBAC roles as objects, creating any that are missing. Default:
     /// no; the built-in roles apply, as in a standalone server.
     pub stores_roles: bool,
+    /// Whether the metrics server's ClusterRole applies although it is not stored. Storing it would shift every
+    /// `resourceVersion`, which saved sessions contain. Default: no.
+    pub implies_metrics_reader: bool,
     /// Whether the cluster existed before the run, with its own components and roles. Default: no.
     pub was_there: bool,
     /// The user names of the pods in a pre-existing cluster whose RBAC objects are incomplete. These users
@@ -132,6 +135,7 @@ impl Default for Config {
             priority_and_fairness: true,
             flow_control: false,
             stores_roles: false,
+            implies_metrics_reader: false,
             was_there: false,
             trusted: Arc::default(),
             servers: Arc::default(),

@@ -61,6 +61,8 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     configs.apiserver.registrations = spec.registrations;
     configs.apiserver.flow_control = spec.flow_control;
     configs.apiserver.stores_roles = true;
+    configs.apiserver.implies_metrics_reader =
+        spec.metrics_server && !snapshot_has_kind(spec, Kind::ClusterRole);
     configs.controllers.legacy_templates = configs.apiserver.legacy_templates;
     configs.apiserver.was_there = spec.snapshot.is_some();
     configs.apiserver.trusted = trusted_users(spec).into_iter().collect();

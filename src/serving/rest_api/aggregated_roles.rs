@@ -19,7 +19,8 @@ pub(crate) fn fill_rules(env: RestContext<'_>, object: &Object, served: &mut Val
     if object.kind() != Kind::ClusterRole || selectors(object).is_none() {
         return;
     }
-    let roles = env.sim.world().stored(Kind::ClusterRole);
+    let mut roles = env.sim.world().stored(Kind::ClusterRole);
+    roles.extend(env.sim.world().implied_role().cloned());
     let (mut pending, mut visited, mut rules) = (vec![object], BTreeSet::new(), Vec::new());
     while let Some(role) = pending.pop() {
         if !visited.insert(&role.meta().name) {

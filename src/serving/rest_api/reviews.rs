@@ -209,7 +209,8 @@ fn rules_review_status(
     }
     let cluster = env.sim.world();
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
-    let objects: Vec<Object> = kinds.into_iter().flat_map(|kind| cluster.stored(kind)).collect();
+    let stored = kinds.into_iter().flat_map(|kind| cluster.stored(kind));
+    let objects: Vec<Object> = stored.chain(cluster.implied_role().cloned()).collect();
     // The bootstrap roles apply even if the cluster does not store them in etcd.
     let stores_roles =
         cluster.find(Kind::ClusterRole, &ObjectKey::new("", "cluster-admin")).is_some();

@@ -22,10 +22,11 @@ fn built_in_objects_match_their_schemas_and_tables() {
         let target = format!("/{root}/{version}/{}", kind.plural());
         let schema = Schema::built_in(version, kind.name()).expect("a schema");
         let (list, table) = (cluster.get(&target), cluster.get_as(&target, TABLE));
-        // Include derived objects: one Endpoints per Service, and the metrics server's Deployment and
-        // APIService.
+        // Include derived objects: one Endpoints per Service, and the metrics server's Deployment,
+        // APIService and ClusterRole.
         let source = if kind == Kind::Endpoints { Kind::Service } else { kind };
-        let derived = usize::from(matches!(kind, Kind::Deployment | Kind::APIService));
+        let derived =
+            usize::from(matches!(kind, Kind::Deployment | Kind::APIService | Kind::ClusterRole));
         let count = cluster.run.sim().world().stored(source).len() + derived;
         assert_eq!(items(&list["items"]).len(), count, "{target}");
         for (item, row) in items(&list["items"]).iter().zip(items(&table["rows"])) {

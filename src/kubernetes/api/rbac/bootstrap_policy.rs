@@ -83,6 +83,24 @@ pub fn kubeadm_objects() -> &'static [Object] {
     })
 }
 
+/// The ClusterRole with which the metrics server adds `kubectl top` to `view`, `edit` and `admin`.
+///
+/// Source: kubernetes-sigs/metrics-server:manifests/base/rbac.yaml.
+pub fn metrics_reader_role() -> &'static Object {
+    static ROLE: OnceLock<Object> = OnceLock::new();
+    ROLE.get_or_init(|| {
+        let mut builder = RbacObjectBuilder::default();
+        for role in ["admin", "edit", "view"] {
+            builder.labels = builder.labels.with(format!("{AGGREGATE_TO}{role}"), "true");
+        }
+        builder.build_role(&PolicyTableEntry {
+            name: "system:aggregated-metrics-reader",
+            options: Vec::new(),
+            rules: vec![parse_rule("read metrics.k8s.io nodes,pods")],
+        })
+    })
+}
+
 /// Whether a role or binding is one of the defaults.
 pub fn is_default_object(kind: Kind, key: &ObjectKey) -> bool {
     static KEYS: OnceLock<OrderedSet<(Kind, ObjectKey)>> = OnceLock::new();
@@ -90,6 +108,7 @@ pub fn is_default_object(kind: Kind, key: &ObjectKey) -> bool {
         bootstrap_objects()
             .iter()
             .chain(kubeadm_objects())
+            .chain([metrics_reader_role()])
             .map(|object| (object.kind(), object.key()))
     };
     KEYS.get_or_init(|| objects().collect()).contains(&(kind, key.clone()))

@@ -25,6 +25,7 @@ pub use authorizer::RbacPolicy;
 pub use bindings::{RbacUser, RoleBinding};
 pub use bootstrap_policy::{
     bootstrap_objects, is_controller_account, is_default_object, kubeadm_objects,
+    metrics_reader_role,
 };
 
 const WILDCARD: &str = "*";

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use crate::api::rbac::{PolicyRule, RbacPolicy, RequestTarget, uncovered_rules};
+use crate::api::rbac::{
+    PolicyRule, RbacPolicy, RequestTarget, metrics_reader_role, uncovered_rules,
+};
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::kernel::StableSort as _;
 use crate::wire::api::{ApiCall, Status, StatusReason};
@@ -40,12 +42,22 @@ impl ApiServer {
     pub(crate) fn rbac_policy_snapshot(&self) -> Arc<RbacPolicy> {
         self.policy.clone().unwrap_or_else(|| {
             let objects = RBAC_KINDS.into_iter().flat_map(|kind| self.caches[kind.index()].all());
+            let objects = objects.chain(self.implied_role());
             Arc::new(if self.are_rbac_caches_synced() {
                 RbacPolicy::stored(objects)
             } else {
                 RbacPolicy::of(objects)
             })
         })
+    }
+
+    /// The metrics server's ClusterRole, if it applies and no stored role of that name replaces it.
+    pub fn implied_role(&self) -> Option<&Object> {
+        if !self.config.implies_metrics_reader {
+            return None;
+        }
+        let role = metrics_reader_role();
+        self.caches[Kind::ClusterRole.index()].get(&role.key()).is_none().then_some(role)
     }
 
     /// Whether roles are stored as objects and all RBAC caches are synced.

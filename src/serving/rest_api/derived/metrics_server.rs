@@ -1,10 +1,11 @@
-//! Derives the metrics server's Deployment and APIService if the add-on is installed.
+//! Derives the metrics server's Deployment, APIService and ClusterRole if the add-on is installed.
 //!
 //! Simplified: the process runs on a dedicated machine, so the Deployment has no ReplicaSet and no pod.
-//! Both objects are unavailable from the moment at which the process crashes or is paused, and a watch does not report
+//! It and the APIService are unavailable as soon as the process crashes or is paused, and a watch does not report
 //! that change.
 //! Source: kubernetes-sigs/metrics-server:manifests/base/{deployment,apiservice}.yaml.
 
+use prova_api::rbac::metrics_reader_role;
 use prova_api::{Kind, Object, ObjectKey, Time};
 use prova_apiserver::etcd_keys;
 use prova_kernel::ActorState;
@@ -21,6 +22,9 @@ const NAMESPACE: &str = "kube-system";
 fn object_key(kind: Kind) -> Option<ObjectKey> {
     if kind == Kind::Deployment {
         return Some(ObjectKey::new(NAMESPACE, NAME));
+    }
+    if kind == Kind::ClusterRole {
+        return Some(metrics_reader_role().key());
     }
     (kind == Kind::APIService).then(|| ObjectKey::new("", format!("{VERSION}.{GROUP}")))
 }
@@ -40,6 +44,9 @@ fn has_objects(env: RestContext<'_>) -> bool {
 }
 
 pub(super) fn derive(env: RestContext<'_>, kind: Kind, key: &Key) -> Option<KeyValue> {
+    if kind == Kind::ClusterRole {
+        return derive_role(env, key);
+    }
     let name =
         object_key(kind).filter(|name| etcd_keys::key(kind, name) == *key && has_objects(env))?;
     let is_up = env.sim.state(env.sim.world().metrics_server_slot()?) == ActorState::Running;
@@ -53,6 +60,16 @@ pub(super) fn derive(env: RestContext<'_>, kind: Kind, key: &Key) -> Option<KeyV
     let mut object = Object::from_json(kind, json).ok()?;
     object.complete();
     Some(super::key_value(key, object, 1))
+}
+
+fn derive_role(env: RestContext<'_>, key: &Key) -> Option<KeyValue> {
+    if self::key(Kind::ClusterRole)? != *key {
+        return None;
+    }
+    let mut role = env.sim.world().implied_role()?.clone();
+    role.meta_mut().uid = super::stable_uid(key);
+    role.meta_mut().creation_timestamp = Some(Time::default());
+    Some(super::key_value(key, role, 1))
 }
 
 fn available_condition(is_up: bool, (reason, message): (&str, &str)) -> Value {

@@ -4,7 +4,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `endpoints` | the Endpoints of Services with a selector |
-//! | `metrics_server` | the metrics server's Deployment and APIService |
+//! | `metrics_server` | the metrics server's Deployment, APIService and ClusterRole |
 //! | `control_plane_flags` | the flags of the control plane's pods |
 
 pub(crate) mod control_plane_flags;
