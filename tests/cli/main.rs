@@ -16,6 +16,7 @@ mod allocator;
 mod ask;
 mod catalog;
 mod command_spellings;
+mod container_scripts;
 mod control_plane;
 mod conventions;
 mod copied_scenarios;

@@ -6,7 +6,8 @@ use crate::catalog_rule_types::{
     ArgumentPrefix, Capabilities, ConfigFile, Configuration, DataDirectory, DefaultBehavior,
     Dependency, DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, ImageContents, ImageVolume,
     MemoryRule, OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule,
-    ServiceConflict, SetupRule, StartupWrites, StopSignalRule, TagPorts, Tools, UserRule,
+    ServiceConflict, SetupRule, StartupWrites, StopSignalRule, TagPorts, TagStopSignal, Tools,
+    UserRule,
 };
 use crate::custom_resource_effects::CustomResourceRule;
 use crate::servers::Server;
@@ -85,6 +86,7 @@ program! {
     pub(crate) startup_seconds: Option<u16>,
     /// The signal that stops the container in place of SIGTERM.
     pub(crate) stop_signal: Option<StopSignalRule>,
+    pub(crate) tag_stop_signals: Vec<TagStopSignal>,
     /// Whether the image's default command has no handler for SIGTERM.
     pub(crate) ignores_sigterm: bool,
     /// The memory in use right after startup.

@@ -72,11 +72,23 @@ pub(crate) struct StopSignalRule {
     pub(crate) versions: ImageVersionRange,
 }
 
+/// The `STOPSIGNAL` of the images whose tag contains a word.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct TagStopSignal {
+    pub(crate) tag: String,
+    pub(crate) signal: StopSignal,
+    #[serde(default)]
+    pub(crate) versions: ImageVersionRange,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum StopSignal {
     Int,
     Quit,
+    Term,
+    Usr1,
     Winch,
 }
 

@@ -16,6 +16,7 @@ pub mod signals {
     pub const INT: u8 = 2;
     pub const QUIT: u8 = 3;
     pub const KILL: u8 = 9;
+    pub const USR1: u8 = 10;
     pub const PIPE: u8 = 13;
     pub const TERM: u8 = 15;
     pub const CONT: u8 = 18;

@@ -4,6 +4,7 @@ use prova_shell::signals;
 
 use crate::catalog_rule_types::StopSignal;
 use crate::kernel::Span;
+use crate::reference::tag;
 
 use super::filesystem::container_filesystem::ContainerFs;
 use super::filesystem::container_image::ContainerImage;
@@ -13,15 +14,22 @@ use super::{SigtermResponse, has_shared_pid_namespace};
 
 impl ContainerFs<'_> {
     pub(super) fn stop_signal(&self) -> u8 {
-        let Some(rule) = &self.program_or_mirror().stop_signal else { return signals::TERM };
-        if !rule.versions.matches_image(&self.container.image)
-            || is_private_lookalike(self.catalog, self.container)
-        {
+        let (program, image) = (self.program_or_mirror(), &self.container.image);
+        let by_tag =
+            program.tag_stop_signals.iter().find(|rule| tag(image).contains(rule.tag.as_str()));
+        let (signal, versions) = match (by_tag, &program.stop_signal) {
+            (Some(rule), _) => (rule.signal, rule.versions),
+            (None, Some(rule)) => (rule.signal, rule.versions),
+            (None, None) => return signals::TERM,
+        };
+        if !versions.matches_image(image) || is_private_lookalike(self.catalog, self.container) {
             return signals::TERM;
         }
-        match rule.signal {
+        match signal {
             StopSignal::Int => signals::INT,
             StopSignal::Quit => signals::QUIT,
+            StopSignal::Term => signals::TERM,
+            StopSignal::Usr1 => signals::USR1,
             StopSignal::Winch => signals::WINCH,
         }
     }
