@@ -28,3 +28,18 @@ fn the_stop_signal_depends_on_the_image_and_its_tag() {
         assert_eq!(exit_code("stop-signal", image, script), signal, "{image}");
     }
 }
+
+#[test]
+fn files_are_read_and_written_through_symbolic_links() {
+    for script in [
+        "echo old > a; ln -s a b; echo new > b; grep new a",
+        "echo old > a; ln -s a b; ln -s b c; echo new >> c; grep new a",
+        "ln -s a b; echo new > b; grep new a",
+        "mkdir d; ln -s d b; echo new > b/a; rm -r b; grep new d/a",
+        "echo old > a; echo x > c; ln -s a b; mv b c; echo new > c; grep new a",
+        "echo new > a; ln -s a b; sed -i s/new/old/ b; grep new a",
+    ] {
+        let script = format!("cd /tmp; {script} && exit 7");
+        assert_eq!(exit_code("links", "busybox:1.36", &script), "7", "{script}");
+    }
+}

@@ -2,7 +2,7 @@
 //!
 //! Source: the `ln` of BusyBox 1.35 and of GNU coreutils 9.1.
 
-use prova_shell::files::{FileError, absolute_path};
+use prova_shell::files::{FileError, Link, absolute_path};
 use prova_shell::{Certainty, Files, ProgramBehavior, ProgramCall};
 
 use super::command_duration_models::{Argument, contains_word};
@@ -55,15 +55,15 @@ impl<'a> LinkCommand<'a> {
             let name = self.target.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
             absolute_path(directory, name)
         };
-        let (resolved, is_link) = match files.link_target(&path) {
+        let (resolved, is_link) = match files.link(&path) {
             Some(_) if self.keeps_link => return Some(path),
-            Some(target) => (target, true),
-            None => (path.as_str(), false),
+            Some(link) => (link.target_from(&path), true),
+            None => (path.clone(), false),
         };
-        match files.stat(resolved) {
-            Ok(inode) if inode.is_directory() => Some(inside(resolved)),
+        match files.stat(&resolved) {
+            Ok(inode) if inode.is_directory() => Some(inside(&resolved)),
             Err(FileError::Unknown) if is_link || self.name.ends_with('/') => None,
-            Ok(_) | Err(_) => Some(path.clone()),
+            Ok(_) | Err(_) => Some(path),
         }
     }
 }
@@ -93,15 +93,19 @@ impl ScriptPrograms<'_> {
         let Some(command) = LinkCommand::parse(arguments) else { return };
         let Some(path) = command.link_path(files, call.cwd) else { return };
         let inode = files.stat(&path);
-        let exists = inode.is_ok() || files.link_target(&path).is_some();
+        let exists = inode.is_ok() || files.link(&path).is_some();
         if exists && !command.is_forced && !self.history.get().may_have_removed_files {
             behavior.exit_code = 1;
             behavior.error = format!("ln: {}: {}\n", command.name, FileError::Exists);
             behavior.certainty = Certainty::Known;
             return;
         }
-        let target = absolute_path(&absolute_path(&path, ".."), command.target);
-        if files.create_link(&path, &target).is_ok() && inode == Err(FileError::NotFound) {
+        let is_certain = match files.link(&path) {
+            Some(replaced) => replaced.is_certain,
+            None => inode != Err(FileError::Unknown),
+        };
+        let link = Link { target: command.target.to_owned(), is_certain };
+        if files.create_link(&path, link).is_ok() && inode == Err(FileError::NotFound) {
             behavior.certainty = Certainty::Known;
         }
     }

@@ -8,7 +8,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     let is_dots = |name: &str| matches!(base_name(name), "." | "..");
     let mut names = Vec::new();
     while let Some(name) = stack.pop() {
-        if options.has("r") && !is_dots(&name) {
+        if options.has("r") && !is_dots(&name) && cx.files.link(&cx.absolute(&name)).is_none() {
             stack.extend(
                 cx.files.known_names(&cx.absolute(&name)).iter().map(|child| join(&name, child)),
             );
@@ -19,7 +19,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     names.reverse();
     for_each(cx, &names, &mut |cx, name| {
         let path = cx.absolute(name);
-        if cx.files.link_target(&path).is_some() && !name.ends_with('/') && !is_dots(name) {
+        if cx.files.link(&path).is_some() && !name.ends_with('/') && !is_dots(name) {
             cx.files.remove_link(&path).map_err(|error| file_error(cx, "remove", name, error))?;
             if options.has("v") {
                 print_line(cx, format!("removed '{name}'"));

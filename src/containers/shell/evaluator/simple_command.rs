@@ -182,6 +182,7 @@ impl Shell {
             | RedirectKind::Overwrite
             | RedirectKind::Append => cx.absolute(&target),
         };
+        let path = cx.files.resolve_file(&path).into_owned();
         match (Device::at(&path), path.as_str()) {
             (Some(Device::Null), _) => Ok(Some(Descriptor::Null)),
             (Some(Device::Zero), _) => Ok(Some(Descriptor::Zero)),

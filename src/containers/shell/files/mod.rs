@@ -13,6 +13,7 @@ use std::sync::Arc;
 use crate::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 use crate::unknown::{OUTPUT, has_marker};
 
+pub use links::Link;
 pub use permissions::{Access, User};
 pub use volume::{Content, Inode, Volume};
 
@@ -172,6 +173,7 @@ impl<'a> Files<'a> {
 
     /// The inode at a path.
     pub fn stat(&self, path: &str) -> Result<Inode, FileError> {
+        let path = &*self.resolve(path);
         if self.user.uid != 0 {
             for (end, _) in path.match_indices('/').skip(1) {
                 let Ok(inode) = self.lookup(&path[..end]) else { break };
@@ -194,6 +196,7 @@ impl<'a> Files<'a> {
 
     /// The bytes of a regular file or of `/dev/null`.
     pub fn read(&self, path: &str) -> Result<Arc<Vec<u8>>, FileError> {
+        let path = &*self.resolve_file(path);
         match self.access(path, Access::Read)?.content {
             Content::File(bytes) => Ok(bytes),
             Content::Device if Device::at(path) == Some(Device::Null) => Ok(Arc::default()),
@@ -213,6 +216,7 @@ impl<'a> Files<'a> {
 
     /// The sorted names of a directory's known entries. A directory of the image may have more.
     pub fn known_names(&self, path: &str) -> Vec<String> {
+        let path = &*self.resolve(path);
         let Ok((mount, key)) = self.locate(path) else { return Vec::new() };
         let stored = self.volumes[mount.volume].descendants(&key).into_iter().map(|(key, _)| key);
         let mounted = self.mounts.iter().filter_map(|mount| relative_to(&mount.path, path));
@@ -223,6 +227,7 @@ impl<'a> Files<'a> {
 
     /// Creates or replaces a regular file. Bytes for a device are discarded.
     pub fn write(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
+        let path = &*self.resolve_file(path);
         let content = if has_marker(bytes) {
             Content::ImageFile
         } else {
@@ -256,6 +261,7 @@ impl<'a> Files<'a> {
     /// Appends to a regular file, creating it if necessary. If the file may already exist in the image, the
     /// write succeeds but the file's contents stay unknown.
     pub fn append(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
+        let path = &*self.resolve_file(path);
         let size_bytes = match self.access(path, Access::Write).map(|inode| inode.content) {
             Ok(Content::File(_)) if has_marker(bytes) => return self.write(path, bytes, now),
             Ok(Content::File(old)) => old.len() + bytes.len(),
@@ -297,6 +303,7 @@ impl<'a> Files<'a> {
     pub fn create_directory(&mut self, path: &str, now: i64) -> Result<(), FileError> {
         match self.stat(path) {
             Ok(_) => Err(FileError::Exists),
+            Err(FileError::NotFound) if self.link(path).is_some() => Err(FileError::Exists),
             Err(_) => self.create(path, Content::Directory, now),
         }
     }
@@ -375,6 +382,9 @@ impl<'a> Files<'a> {
     /// Removes a file, or a directory without known entries. If the path was unknown, it is known to be
     /// absent afterwards.
     pub fn remove(&mut self, path: &str) -> Result<(), FileError> {
+        if self.link(path).is_some() {
+            return self.remove_link(path);
+        }
         let (index, key) = self.check_unlink(path)?;
         if !self.known_names(path).is_empty() {
             return Err(FileError::NotEmpty);
@@ -386,11 +396,18 @@ impl<'a> Files<'a> {
 
     /// Moves a file or a tree, also between volumes.
     pub fn rename(&mut self, from: &str, to: &str) -> Result<(), FileError> {
+        if let Some(link) = self.link(from).filter(|_| from != to).cloned() {
+            self.create_link(to, link)?;
+            return self.remove_link(from);
+        }
         let inode = self.stat(from)?;
         if relative_to(to, from).is_some() {
             return if from == to { Ok(()) } else { Err(FileError::NotPermitted) };
         }
         let (index, key) = self.check_unlink(from)?;
+        if self.link(to).is_some() {
+            self.remove_link(to)?;
+        }
         self.writable_parent(to)?;
         match self.stat(to).map(|old| (inode.is_directory(), old.is_directory())) {
             Ok((false, true)) => return Err(FileError::IsDirectory),
@@ -409,6 +426,10 @@ impl<'a> Files<'a> {
 
     /// Returns the innermost mount that contains a path, and the path relative to the mount's volume.
     fn locate(&self, path: &str) -> Result<(&'a Mount, String), FileError> {
+        self.locate_resolved(&self.resolve(path))
+    }
+
+    fn locate_resolved(&self, path: &str) -> Result<(&'a Mount, String), FileError> {
         let usable = self.mounts.iter().filter(|mount| mount.volume < self.volumes.len());
         usable
             .filter_map(|mount| Some((mount, relative_to(path, &mount.path)?)))
@@ -424,6 +445,7 @@ impl<'a> Files<'a> {
     }
 
     fn lookup(&self, path: &str) -> Result<Inode, FileError> {
+        let path = &*self.resolve(path);
         if path.len() > crate::limits::MAX_PATH_BYTES {
             return Err(FileError::NameTooLong);
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{FileError, parent, relative_to};
+use super::{FileError, Link, parent, relative_to};
 use crate::limits::{MAX_FILE_BYTES, MAX_PATH_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 
 /// The type and contents of a file. Simplified: there are no sockets or named pipes, and a link has no inode.
@@ -70,8 +70,8 @@ impl Inode {
 pub struct Volume {
     /// Keyed by path without outer slashes. `None` marks a path of the image as known to be absent.
     inodes: Arc<BTreeMap<String, Option<Inode>>>,
-    /// The absolute targets of the symbolic links, keyed like `inodes`. No lookup follows them.
-    links: Arc<BTreeMap<String, String>>,
+    /// The symbolic links, keyed like `inodes`. Only `Files` follows them, since they can lead to another volume.
+    links: Arc<BTreeMap<String, Link>>,
     size_bytes: usize,
     version: u64,
 }
@@ -181,20 +181,24 @@ impl Volume {
         }
     }
 
-    pub(super) fn link_target(&self, path: &str) -> Option<&str> {
-        self.links.get(path.trim_matches('/')).map(String::as_str)
+    pub(super) fn has_links(&self) -> bool {
+        !self.links.is_empty()
+    }
+
+    pub(super) fn link(&self, path: &str) -> Option<&Link> {
+        self.links.get(path.trim_matches('/'))
     }
 
     /// Records a symbolic link. Its path is no longer known to be absent.
-    pub(super) fn insert_link(&mut self, path: &str, target: &str) {
+    pub(super) fn insert_link(&mut self, path: &str, link: Link) {
         let path = path.trim_matches('/');
-        if self.link_target(path) == Some(target) || self.links.len() >= MAX_VOLUME_FILES {
+        if self.link(path) == Some(&link) || self.links.len() >= MAX_VOLUME_FILES {
             return;
         }
         if self.inodes.get(path) == Some(&None) {
             Arc::make_mut(&mut self.inodes).remove(path);
         }
-        Arc::make_mut(&mut self.links).insert(path.to_owned(), target.to_owned());
+        Arc::make_mut(&mut self.links).insert(path.to_owned(), link);
         self.version += 1;
     }
 

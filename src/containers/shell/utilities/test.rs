@@ -184,7 +184,7 @@ impl Test<'_, '_> {
             "-z" | "-n" => return Ok(operand.is_empty() == (operator == "-z")),
             "-t" => return Ok(operand.parse().is_ok_and(|fd| cx.is_terminal(fd))),
             "-v" => return Ok(cx.current().env.variables.get(operand).is_some()),
-            "-L" | "-h" if cx.files.link_target(&path).is_some() => return Ok(true),
+            "-L" | "-h" if cx.files.link(&path).is_some() => return Ok(true),
             "-r" => cx.files.access(&path, Access::Read),
             "-w" => cx.files.access(&path, Access::Write),
             "-x" => cx.files.access(&path, Access::Execute),

@@ -82,7 +82,7 @@ pub(crate) fn write_file(
     bytes: &[u8],
     append: bool,
 ) -> Result<(), FileError> {
-    let path = cx.absolute(name);
+    let path = cx.files.resolve_file(&cx.absolute(name)).into_owned();
     match Device::at(&path) {
         Some(Device::Stdout) => cx.print(bytes),
         Some(Device::Stderr) => cx.eprint(bytes),
