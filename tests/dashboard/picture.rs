@@ -259,6 +259,13 @@ fn losses_that_are_over_are_called_earlier() {
 }
 
 #[test]
+fn a_phone_cuts_off_no_outcome_of_a_route() {
+    let text = screen_text(&mut open_at("node-failure", "75s", (46, 24)));
+    let row = text.lines().find(|line| line.contains("müşteriler  ")).expect("a route");
+    assert!(row.trim_end().ends_with("kayıp"), "{text}");
+}
+
+#[test]
 fn heartbeats_continue_after_a_containerd_crash() {
     let mut app = open_at("runtime-stopped", "75s", (120, 36));
     let text = screen_text(&mut app);

@@ -41,7 +41,8 @@ pub(super) fn draw_clients(
     let lang = canvas.lang;
     // Use the same format for all rows, so that a shared Service lines up.
     let rows = |form: usize| {
-        routes.iter().map(|route| format_route(route, &routes, form, lang)).collect::<Vec<_>>()
+        let format = |route: &&ClientRoute| format_route(route, &routes, form, usize::MAX, lang);
+        routes.iter().map(format).collect::<Vec<_>>()
     };
     let fits = |rows: &Vec<Vec<TintedText>>| {
         rows.iter().all(|row| {
@@ -51,8 +52,9 @@ pub(super) fn draw_clients(
     let rows = (0..FORMAT_COUNT - 1).map(rows).find(fits);
     let rows = rows.unwrap_or_else(|| {
         let shorten = |route: &&ClientRoute| {
-            let mut row = format_route(route, &routes, FORMAT_COUNT - 1, lang);
-            elide_first_hops(&mut row, route, canvas.width().saturating_sub(4));
+            let width = canvas.width().saturating_sub(4);
+            let mut row = format_route(route, &routes, FORMAT_COUNT - 1, width, lang);
+            elide_first_hops(&mut row, route, width);
             row
         };
         routes.iter().map(shorten).collect()
@@ -82,6 +84,7 @@ fn format_route(
     route: &ClientRoute,
     routes: &[&ClientRoute],
     form: usize,
+    max_width: usize,
     lang: Lang,
 ) -> Vec<TintedText> {
     let rate = |route: &ClientRoute| {
@@ -128,9 +131,12 @@ fn format_route(
     let lost = if is_failing { PictureLabel::Lost.pair() } else { LayerLabel::LostEarlier.pair() };
     let lost = lost.fill(lang, &[("count", number_format::format_count(lang, route.lost))]);
     let (sign, tint) = if is_failing { ("✖", Tint::Lost) } else { ("✔", Tint::Live) };
-    // A route with fewer hops has enough space to show its outcome in full.
+    // A route with fewer hops shows its outcome in words, unless the screen would cut them off.
     let is_short = routes.iter().any(|other| other.hops.len() > route.hops.len());
-    let outcome = (form == 0 || is_short).then(|| route.outcome().text(lang));
+    let outcome = route.outcome().text(lang);
+    let used: usize = parts.iter().map(|part| display_width(&part.0)).sum();
+    let has_room = used + display_width(&format!(" {sign} {outcome}")) <= max_width;
+    let outcome = (form == 0 || is_short && has_room).then_some(outcome);
     let lost = (route.lost > 0 && (form < 3 || is_failing)).then_some(lost);
     if let Some(reason) = &route.stop_reason {
         parts.push(plain(format!(" ▲ {reason}"), Tint::Wait));
