@@ -18,11 +18,11 @@ async function openDashboard(profile, fragment, screen) {
 }
 
 /** @param {Tab} page @param {string} name */
-const drop = (page, name) => page.evaluate(([file, text]) => {
+const drop = (page, name, content = POD) => page.evaluate(([file, text]) => {
   const dataTransfer = new DataTransfer();
   dataTransfer.items.add(new File([text], file));
   document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
-}, [name, POD]);
+}, [name, content]);
 
 /** @param {Tab} page @param {string} line @param {string | RegExp} output */
 async function enter(page, line, output) {
@@ -84,6 +84,18 @@ const DASHBOARD = {
     assert.deepEqual(await rest(page), before);
     await page.click("#files");
     await shows(page, "#stored", "dropped.yaml");
+  },
+
+  async "a dropped manifest with errors is stored, and a cut-off dump is reported"(profile) {
+    const page = await openDashboard(profile, "home");
+    await drop(page, "dump.yaml", `${POD.replace("name: mine", 'name: dumped\n  uid: a\n  resourceVersion: "812"')}status: [`);
+    await shows(page, "#messages", "dump.yaml is not stored");
+    await drop(page, "broken.yaml", `${POD}status: [`);
+    await shows(page, ".cm-content", "status: [");
+    await reload(page);
+    await page.click("#files");
+    await shows(page, "#stored", "broken.yaml");
+    assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /dumped/);
   },
 
   async "16 a remedy's fork comes back beside its original"(profile) {

@@ -3,7 +3,7 @@
 const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const path = require("node:path");
-const { strFromU8, unzipSync } = require("fflate");
+const { strFromU8, unzipSync, zipSync } = require("fflate");
 const { Profile, annotate, changeLanguage, check, choose, courseFile, isLive, runChecks, shell, shows, startOver, write } = require("./web-check-steps.cjs");
 const { EXAM_REPAIR } = require("./web-check-course.cjs");
 
@@ -328,6 +328,16 @@ const WORKSPACE = {
       assert.match(await shell(page, "cat note.txt"), new RegExp(text));
       await page.click("#work-bar button");
     }
+  },
+
+  async "a damaged draft in an import is named, and the others arrive"(profile) {
+    const archive = path.join(profile.folder, "damaged.zip");
+    const answers = { "03-a/damaged": "{", "01-b/second": JSON.stringify({ value: "marked-answer" }) };
+    fs.writeFileSync(archive, zipSync(Object.fromEntries(Object.entries(answers).map(([name, text]) => [`.prova/answers/${name}.json`, Buffer.from(text)]))));
+    const page = await profile.open("en/workbench.html");
+    await choose(page, "#work-bar button:has-text('Import')", archive);
+    await shows(page, "#notice", "03-a/damaged.json");
+    assert.match(textsOf(await profile.download(page, "#work-bar button:has-text('Export')")), /marked-answer/);
   },
 
   async "the answers alone hold no file, run, history or draft"(profile) {
