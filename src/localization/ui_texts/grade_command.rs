@@ -124,10 +124,6 @@ crate::texts! {
             tr: "klasörün dışını gösterebilecek bir bağlantı var; izlenmedi. Bağlantının yerine dosyanın kendisini koyun",
             en: "a link may lead out of the folder, and was not followed; put the file itself in its place",
         },
-        OutsideExercise {
-            tr: "yalnızca {folder} içindeki gizli olmayan dosyalar notlandırılır; dosyayı o klasöre koyun",
-            en: "only the files in {folder} that are not hidden count for the mark; put the file there",
-        },
         UnknownExercise {
             tr: "bu alıştırma tanınmadığı için notlandırılmadı; kendi kursunuzdaysa kursun klasörünü `--course` ile verin",
             en: "not graded, because this exercise is unknown; if it is from your own course, give the course's folder with `--course`",

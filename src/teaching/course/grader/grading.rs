@@ -18,6 +18,7 @@ use crate::scenario::{LoadOutcome, Overrides, load};
 use crate::simulation_texts::course::CourseMessage;
 use crate::simulation_texts::{Key as _, Lang};
 
+use super::answer_folder::AnswerFolder;
 pub use super::check_observation::CheckObservation;
 use super::grading_runs::{Detail, run_checks_and_rules};
 use super::grading_seeds::check_seed;
@@ -132,6 +133,8 @@ pub fn load_submission(
     name: &str,
     sources: &dyn Sources,
 ) -> LoadOutcome<Submission> {
+    let folder = AnswerFolder { exercise, workspace: sources };
+    let sources: &dyn Sources = if name == exercise.desk_file() { &folder } else { sources };
     if exercise.kind.answers() {
         let LoadOutcome { value, files, diagnostics } = learner_answers::load(name, sources);
         let value = value.map(|answers| Submission::Answers(exercise.canonicalize_names(answers)));

@@ -99,6 +99,7 @@ crate::texts! {
         SystemObjectsUnchanged { tr: "kube-system ad alanındaki nesneler olduğu gibi kalır", en: "The objects in the namespace kube-system stay as they are" },
         NoNewPermissions { tr: "Kimse, görevin gerektirmediği bir izin kazanmaz", en: "Nobody gains a permission that the task does not call for" },
         OldAnswerCounts { tr: "YAML dosyalarına dokunmadığınız için eski yanıtınız denetleniyor: {old}", en: "You have not changed the YAML files, so your earlier answer is graded: {old}" },
+        OutsideFolder { tr: "yalnızca {folder} içindeki gizli olmayan dosyalar notlandırılır; dosyayı o klasöre koyun", en: "only the files in {folder} that are not hidden count for the mark; put the file there" },
         ManifestsCount { tr: "YAML dosyaları denetleniyor; {old} dikkate alınmıyor.", en: "The YAML files are graded; {old} is ignored." },
 
         InvalidLine { tr: "her satır kubectl, sleep, at ya da request ile başlamalıdır", en: "each line must begin with kubectl, sleep, at or request" },

@@ -14,6 +14,7 @@
 //! | `common_mistakes` | detection of common mistakes |
 //! | `grading_texts` `verdict_wording` | grader messages; rewording of verdicts for the learner |
 
+mod answer_folder;
 pub mod answer_recheck;
 mod check_observation;
 mod common_mistakes;

@@ -1,17 +1,16 @@
 //! The files that may decide an exercise's mark.
 //!
-//! Invariant: a student, CI and `prova grade` read the same files. Those are the files in the exercise's own folder
-//! that `prova grade` copies from a hand-in.
+//! Invariant: a student, CI and `prova grade` read the same files. `load_submission` keeps to the exercise's folder,
+//! and this module to the files there that `prova grade` copies from a hand-in.
 
 use std::cell::OnceCell;
 use std::path::Path;
 
-use crate::course::embedded_assets::WorkspaceSources;
 use crate::course::exercise_revision::workspace_path;
 use crate::course::shown_solutions::MARKER_FILE;
 use crate::course::{Exercise, incident_journal};
 use crate::dashboard::hosting::PROGRESS_FILE;
-use crate::scenario::source::{InMemorySources, ReadError, Sources};
+use crate::scenario::source::{ReadError, Sources};
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
@@ -58,9 +57,6 @@ impl AnswerSources {
     /// Errors: the reason why this file cannot count for the mark.
     pub(super) fn check(&self, name: &str) -> Result<(), String> {
         let lang = self.lang;
-        if !name.starts_with(&self.folder) || is_ignored(name) {
-            return Err(GradeCommandText::OutsideExercise.fill(lang, &[("folder", &self.folder)]));
-        }
         if self.has_refused_link(name) {
             let reason = GradeCommandText::OutsideLink.text(lang);
             self.link_error.get_or_init(|| format!("{name}: {reason}"));
@@ -104,9 +100,7 @@ impl Sources for AnswerSources {
             Some(journal) if name.ends_with(incident_journal::FILE) => journal,
             _ => name,
         };
-        // The caller falls back on the course's own file, such as `../../manifests/web.yaml`.
-        let course = WorkspaceSources { disk: &InMemorySources::new() };
-        if !name.starts_with(&self.folder) && course.read(name).is_ok() {
+        if is_ignored(name) {
             return Err(ReadError::NotFound);
         }
         self.check(name).map_err(ReadError::Other)?;
