@@ -3,6 +3,7 @@
 
 mod handover;
 mod stops;
+mod unstarted;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
