@@ -34,6 +34,8 @@ const SERVER_METADATA: &[&str] = &[
 const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "volumes[].hostPath",
     "volumes[].nfs",
+    "lifecycle.postStart.tcpSocket",
+    "lifecycle.preStop.tcpSocket",
     "[].resizePolicy",
     "[].resources.claims",
     "[].restartPolicyRules",
