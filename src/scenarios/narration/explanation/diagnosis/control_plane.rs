@@ -141,11 +141,7 @@ impl Explainer<'_> {
         }
         let args: Args<'_> = &[("alive", &alive), ("all", &voters.count()), ("quorum", &quorum)];
         let mut problems = self.member_problems();
-        for number in &voters.unstarted {
-            let name = format!("etcd-{number}");
-            problems
-                .push(self.problem(ControlPlaneDiagnosis::NotStartedYet, &[("process", &name)]));
-        }
+        problems.extend(voters.unstarted.iter().map(|number| self.unstarted_member(*number)));
         // A slow member still votes, and a member that fails after the quorum is lost does not cause that.
         let absent = problems.iter().filter(|one| !matches!(one.condition, Condition::SlowDisk(_)));
         let recorded = earliest_causes(absent, voters.count() - quorum + 1);

@@ -5,7 +5,9 @@ use crate::etcd::Member;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::{FactId, Observation};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
+use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::recorded_command::RecordedCommand;
 use crate::wire::{FaultEffect, FaultKind, Note};
 
 use super::{Args, Condition, Explainer, Finding};
@@ -100,6 +102,28 @@ impl<'r> Explainer<'r> {
             is_needed || is_used && !is_bypassed
         });
         delaying.map(|(_, problem)| problem).collect()
+    }
+
+    /// Reports a voter that was added and has never started, with the command that added it.
+    pub(super) fn unstarted_member(&self, number: u64) -> Finding {
+        let adds_member = |command: &RecordedCommand| {
+            let Some(EtcdRequest::Member(MemberChange::Add { id, .. })) = command.etcd_request()
+            else {
+                return false;
+            };
+            *id == number || *id == 0
+        };
+        let answer = self.latest_note(self.end(), |note| {
+            matches!(note, Note::Kubectl { command, outcome: Some(Ok(_)) } if adds_member(command))
+        });
+        // The new member may take the quorum before the command is answered.
+        let start = self.latest_note(
+            answer.unwrap_or(self.end()),
+            |note| matches!(note, Note::Kubectl { command, outcome: None } if adds_member(command)),
+        );
+
+        let name = format!("etcd-{number}");
+        self.problem(ControlPlaneDiagnosis::NotStartedYet, &[("process", &name)]).caused_by(start)
     }
 
     /// Says how a member returns that a restart does not bring back.
