@@ -31,6 +31,8 @@ const PASSWORD_PREFIXES: [&str; 8] =
 
 /// A shorter password is hidden only beside its option, because it may be a part of any word.
 const MIN_DISTINCT_LENGTH: usize = 6;
+/// A shorter word of a script that mixes letters and digits is usually a program, such as `sha256sum`.
+const MIN_SCRIPT_LENGTH: usize = 10;
 /// How much of a password must be left in a truncated text to be hidden.
 const MIN_FRAGMENT_LENGTH: usize = 3;
 
@@ -65,6 +67,11 @@ impl DumpPasswords {
             let random = command.iter().skip(1).filter(|word| looks_random(word));
             let random = random.filter(|word| private_words.contains(*word));
             passwords.extend(random.map(|word| Password::new("", word)));
+            let scripts = command.iter().filter(|word| private_words.contains(*word));
+            let random = scripts.flat_map(|script| split_words(script));
+            let random =
+                random.filter(|word| word.len() >= MIN_SCRIPT_LENGTH && looks_random(word));
+            passwords.extend(random.map(|word| Password::new("", word)));
         }
         for map in dumped.iter().filter(|object| object.kind() == Kind::ConfigMap) {
             let json = map.to_json();
@@ -84,6 +91,16 @@ impl DumpPasswords {
                 replacements.insert(value, HIDDEN.to_owned());
             }
         }
+        // The Event of a probe that timed out quotes its whole command.
+        let words_only = DumpPasswords { private_words, replacements: Vec::new() };
+        let probes: OrderedSet<Vec<Str>> = dumped.iter().flat_map(probe_commands).collect();
+        for command in &probes {
+            let (whole, shown) = (command.join(" "), words_only.show_command(command));
+            if whole != shown {
+                replacements.insert(format!("\"{whole}\""), format!("\"{shown}\""));
+            }
+        }
+        let private_words = words_only.private_words;
         let mut replacements: Vec<(String, String)> = replacements.into_iter().collect();
         replacements.stable_sort_by_key(|(text, _)| std::cmp::Reverse(text.len()));
         DumpPasswords { private_words, replacements }
@@ -155,17 +172,29 @@ impl Password {
     }
 }
 
-/// The commands of an object's containers, probes and hooks. The path of an HTTP request counts as a command.
-fn commands_of(object: &Object) -> Vec<Vec<Str>> {
-    let Some(spec) = object.pod_spec() else { return Vec::new() };
+fn containers_of(object: &Object) -> impl Iterator<Item = &Container> {
+    let specs = object.pod_spec().into_iter();
+    specs.flat_map(|spec| spec.init_containers.iter().chain(&*spec.containers))
+}
+
+/// The commands of an object's probes. The path of an HTTP request counts as a command.
+fn probe_commands(object: &Object) -> Vec<Vec<Str>> {
     let mut commands = Vec::new();
-    for container in spec.init_containers.iter().chain(&*spec.containers) {
+    for container in containers_of(object) {
         let Container { startup_probe, readiness_probe, liveness_probe, .. } = container;
-        commands.push([&container.command[..], &container.args].concat());
         for probe in [startup_probe, readiness_probe, liveness_probe].into_iter().flatten() {
             commands.extend(probe.exec.iter().map(|exec| exec.command.to_vec()));
             commands.extend(probe.http_get.iter().map(|get| vec![get.path.clone()]));
         }
+    }
+    commands
+}
+
+/// The commands of an object's containers, probes and hooks.
+fn commands_of(object: &Object) -> Vec<Vec<Str>> {
+    let mut commands = probe_commands(object);
+    for container in containers_of(object) {
+        commands.push([&container.command[..], &container.args].concat());
         for hook in [container.post_start(), container.pre_stop()].into_iter().flatten() {
             commands.extend(hook.exec.iter().map(|exec| exec.command.to_vec()));
             commands.extend(hook.http_get.iter().map(|get| vec![get.path.clone()]));
@@ -174,12 +203,18 @@ fn commands_of(object: &Object) -> Vec<Vec<Str>> {
     commands
 }
 
+fn is_quoting(ch: char) -> bool {
+    "\"'`;,()".contains(ch)
+}
+
+fn split_words(script: &str) -> impl Iterator<Item = &str> {
+    script.split_whitespace().map(|word| word.trim_matches(is_quoting))
+}
+
 /// Finds the passwords in a command whose words may be whole scripts.
 fn find_passwords(command: &[Str]) -> Vec<Password> {
-    let is_quoting = |ch: char| "\"'`;,()".contains(ch);
-    let words = command.iter().flat_map(|word| word.split_whitespace());
     let (mut passwords, mut previous) = (Vec::new(), "");
-    for word in words.map(|word| word.trim_matches(is_quoting)) {
+    for word in command.iter().flat_map(|word| split_words(word)) {
         let is_option = previous.starts_with('-') || previous.ends_with(':');
         if is_option && names_password(previous) || PASSWORD_PREFIXES.contains(&previous) {
             passwords.push(Password::new(&format!("{previous} "), word));
@@ -301,6 +336,21 @@ mod tests {
     fn a_password_that_is_an_ordinary_word_is_hidden_only_in_its_context() {
         let passwords = passwords_of(&["app", "postgres://app:secret@db"]);
         assert_eq!(passwords.hide("secret/a: //app:secret@db"), "secret/a: //app:…@db");
+    }
+
+    #[test]
+    fn the_event_of_a_probe_that_timed_out_has_none_of_its_arguments() {
+        let probe = json!({"exec": {"command": ["check", "hunter"]}});
+        let json = json!({"spec": {"containers": [{"name": "c", "livenessProbe": probe}]}});
+        let passwords =
+            DumpPasswords::new(&[Object::from_json(Kind::Pod, json).unwrap()], [].iter());
+        assert_eq!(passwords.hide("timed out: \"check hunter\""), "timed out: \"check …\"");
+    }
+
+    #[test]
+    fn a_long_word_of_letters_and_digits_is_hidden_without_an_option() {
+        let passwords = passwords_of(&["sh", "-c", "login open-sesame-42 | sha256sum"]);
+        assert_eq!(passwords.hide("open-sesame-42, sha256sum"), "…, sha256sum");
     }
 
     #[test]
