@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::number_format::compact_timestamp;
 use crate::object_state::name;
 use crate::runner::{PastFailure, StartFailure};
-use crate::simulation_texts::{Key as _, Lang, texts};
+use crate::simulation_texts::{Key as _, Lang, LocalizedText, texts};
 
 texts! {
     pub(super) enum OutcomeText {
@@ -57,6 +57,12 @@ pub(crate) fn describe_past_failure(
                 StartFailure::Exited { container, line } => {
                     let line = detail(Some(line.as_str()).filter(|line| !line.is_empty()));
                     OutcomeText::TrialExited.fill(lang, &[("name", container.to_string()), line])
+                }
+                StartFailure::Refused(reason) => {
+                    let (tr, en) = reason.kind.templates();
+                    let args =
+                        [("subject", reason.subject.clone()), ("value", reason.value.clone())];
+                    LocalizedText { tr, en }.fill(lang, &args)
                 }
                 StartFailure::PortClosed(port) => {
                     OutcomeText::TrialPortClosed.fill(lang, &[("port", port.to_string())])

@@ -12,6 +12,7 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{CronJob, Job, Kind, Object, ObjectKey, PodPhase, Resource as _, Str};
 use crate::controllers::WallClock;
+use crate::images::crash::CrashReason;
 use crate::kernel::SimTime;
 use crate::observe::object_outcomes::{CronJobHistory, Removal};
 use crate::wire::setting_definition::SettingValue as _;
@@ -43,6 +44,8 @@ pub enum PastFailure {
 /// How a new pod failed in a trial.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StartFailure {
+    /// A container's program refused to start, for a reason whose exact error is unknown.
+    Refused(CrashReason),
     /// A container exited, with this error or last line of its log.
     Exited { container: Str, line: String },
     /// The pod is ready, but refuses this port of a Service.

@@ -16,6 +16,7 @@ use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::final_health::dump_baseline::{dumped, is_serving};
 use crate::final_health::past_failures::{PastFailure, StartFailure};
 use crate::final_health::{UnhealthyReason, root_owner};
+use crate::images::crash::CrashReason;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::run::Run;
 use crate::runtime::LogCursor;
@@ -60,8 +61,8 @@ struct Subject<'r> {
 struct Exit {
     container: Str,
     line: String,
-    /// Whether the catalogue knows why the program refuses to start.
-    is_known: bool,
+    /// Why the program refuses to start, if the catalogue knows that.
+    reason: Option<CrashReason>,
 }
 
 /// A copy of the run in which pods were replaced.
@@ -103,7 +104,7 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
             exit.is_some() || control.failure(workload).is_none_or(|(other, _)| other < status);
         // Content that the dump omits may be what has always run, so a failure that rests on a guess proves nothing.
         let has_changed = |id| dumped(run, id).is_some_and(|old| !is_content_omitted(old));
-        let is_credible = exit.is_some_and(|exit| exit.is_known)
+        let is_credible = exit.is_some_and(|exit| exit.reason.is_some())
             || (status == VerdictStatus::Failed || subject.configs.iter().any(has_changed))
                 && !trial.may_lack_variable(workload, subject);
         if is_new && is_credible {
@@ -119,7 +120,11 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
 }
 
 fn describe_failure(exit: Option<&Exit>, reason: &UnhealthyReason) -> StartFailure {
-    if let Some(Exit { container, line, .. }) = exit {
+    if let Some(Exit { line, reason: Some(reason), .. }) = exit
+        && line.is_empty()
+    {
+        StartFailure::Refused(reason.clone())
+    } else if let Some(Exit { container, line, .. }) = exit {
         StartFailure::Exited { container: container.clone(), line: line.clone() }
     } else if let UnhealthyReason::Closed(port) = reason {
         StartFailure::PortClosed(*port)
@@ -300,7 +305,7 @@ fn find_exits(trial: &Run, original: &Run, workload: &ObjectId) -> Vec<Exit> {
             exits.push(Exit {
                 container: status.name.clone(),
                 line,
-                is_known: last.crash.is_some(),
+                reason: last.crash.map(|crash| crash.reason.clone()),
             });
         }
     }

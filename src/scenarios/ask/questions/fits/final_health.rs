@@ -40,10 +40,22 @@ impl FitExperiment {
         }
         let mut run = study.start_run(study.load_plan(&script)?, script.seed)?;
         let (report, lang) = (run.finish(), study.lang);
+        // The trial of the experiment has only assumed what this run tries.
+        let is_tried = |assumption: &&Assumption| {
+            matches!(
+                assumption,
+                Assumption::UnloadedConfigsWork(_) | Assumption::NoFieldIsRemoved(_)
+            )
+        };
+        for assumption in trial.run.report().verdict.assumptions.iter().filter(is_tried) {
+            let text = describe_assumption(assumption, lang);
+            outcome.assumptions.retain(|other| *other != text);
+        }
         let untried = report.verdict.assumptions.iter().filter(|assumption| {
             matches!(
                 assumption,
                 Assumption::UnloadedConfigsWork(_)
+                    | Assumption::NoFieldIsRemoved(_)
                     | Assumption::NamesakesAreUnrelated(_)
                     | Assumption::PodHistoryIsHarmless
             )
