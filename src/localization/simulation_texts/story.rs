@@ -148,6 +148,10 @@ crate::texts! {
         DaemonPod { tr: "{node} düğümündeki {pod} podu başarısız oldu, silinecek", en: "Found failed daemon pod {pod} on node {node}, will try to kill it" },
         Budget { tr: "{name} bütçesi {needed} sağlıklı pod istiyor, şu an {healthy} var", en: "The disruption budget {name} needs {needed} healthy pods and has {healthy} currently" },
         NoMetrics { tr: "podların {resource} ölçümü alınamadı", en: "failed to get {resource} utilization: did not receive metrics{_}" },
+        MetricsUnavailable {
+            tr: "ölçüm sunucusu yanıt vermediği için podların {resource} ölçümü alınamadı",
+            en: "failed to get {resource} {_}resource metrics API: the server is currently unable to handle the request{_}",
+        },
         NoRequest { tr: "{container} konteynerinde {resource} talebi (requests) yok", en: "{_}missing request for {resource} in container {container} of Pod {_}" },
         JobCompleted { tr: "Job tamamlandı", en: "Job completed" },
         JobSuspended { tr: "Job askıya alındı", en: "Job suspended" },

@@ -38,15 +38,11 @@ pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
         ObservedValue::Pods(count) => counted(ObservationText::Pods, *count),
         ObservedValue::ReadyEndpoints(count) => counted(ObservationText::Endpoints, *count),
         ObservedValue::Events(count) => counted(ObservationText::Events, *count),
-        ObservedValue::Elections { last: None, .. } => plain(ObservationText::NoElection),
-        ObservedValue::Elections { count, last: Some((at, winner)) } => {
+        ObservedValue::Elections { last_winner: None, .. } => plain(ObservationText::NoElection),
+        ObservedValue::Elections { count, last_winner: Some(winner) } => {
             let key =
                 if *count == 1 { ObservationText::OneElection } else { ObservationText::Elections };
-            let args = [
-                ("count", format_count(lang, *count)),
-                ("name", winner.to_string()),
-                ("at", describe_time(Some(*at), lang)),
-            ];
+            let args = [("count", format_count(lang, *count)), ("name", winner.to_string())];
             key.fill(lang, &args)
         }
         ObservedValue::ViolatedProperty(name) => {

@@ -46,8 +46,8 @@ pub enum ObservedValue {
     Elections {
         /// Their number.
         count: u64,
-        /// The time and the winner of the last one.
-        last: Option<(SimTime, Str)>,
+        /// The winner of the last one.
+        last_winner: Option<Str>,
     },
     /// The name of the leader, if there is one.
     Leader(Option<String>),

@@ -49,6 +49,10 @@ impl ObservedEvent<'_> {
         self.reason == "TaintManagerEviction" && self.message.starts_with("Marking")
     }
 
+    fn is_metrics_outage(&self) -> bool {
+        capture(ComponentMessage::MetricsUnavailable.pair().en, &self.message).is_some()
+    }
+
     fn is_notable(&self) -> bool {
         if self.is_eviction() || NOTABLE_EVENTS.contains(&(self.kind, self.reason)) {
             return true;
@@ -201,7 +205,9 @@ impl Story {
             Some(_) if event.reason == "FailedMount" => self.start_up_withdrawal(),
             // Drop this warning if a scaling decision follows soon, because an autoscaler has no metrics
             // until its first pods have been measured.
-            None if event.reason == "FailedGetResourceMetric" => Withdrawal::IfReady,
+            None if event.reason == "FailedGetResourceMetric" && !event.is_metrics_outage() => {
+                Withdrawal::IfReady
+            }
             Some(_) | None => Withdrawal::Never,
         };
         line

@@ -32,7 +32,7 @@ pub(super) fn check_elections(
         return ExpectationOutcome::Held(None);
     }
 
-    let last = won().last().map(|last| (last.at, observation.directory.name(last.winner)));
+    let last_winner = won().last().map(|last| observation.directory.name(last.winner));
     let at = first_surplus_election(spec, window.clone(), observation).unwrap_or(*window.end());
-    ExpectationOutcome::violated(at, ObservedValue::Elections { count, last })
+    ExpectationOutcome::violated(at, ObservedValue::Elections { count, last_winner })
 }

@@ -187,7 +187,7 @@ fn print_latencies(observation: &Observation, screen: &mut CliScreen) {
             |percent| Some(number_format::format_span(lang, counts.latency.percentile(percent)?));
         let [Some(median), Some(p99), Some(max)] = [50, 99, 100].map(percentile) else { continue };
         let label = VerdictText::Latency.fill(lang, &[("client", client_name(lang, name))]);
-        let args = [("median", median), ("p99", p99), ("max", max)];
+        let args = [("median", median), ("tail", p99), ("max", max)];
         print_row(screen, &label, &VerdictText::LatencyText.fill(lang, &args));
     }
 }

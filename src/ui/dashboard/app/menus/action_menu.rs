@@ -111,7 +111,8 @@ pub(in crate::app) fn menu_entries(session: &OpenScenario, target: &Target) -> V
     let Some(selected) = selected else { return Vec::new() };
     let mut offers = Action::offers(&selected);
     offers.retain(|offer| is_possible(session, (target, &selected), &offer.words));
-    offers.extend(related_faults(session.timeline().run().sim(), target));
+    let crashes = offers.iter().take_while(|offer| keyword(&offer.words) == "crash").count();
+    offers.splice(crashes..crashes, related_faults(session.timeline().run().sim(), target));
     offers.stable_sort_by_key(|offer| !matches!(keyword(&offer.words), "recover" | "resume"));
     offers
 }
