@@ -57,7 +57,7 @@ fn second_fault_is_named_with_the_one_that_began_the_problem() {
     let client = web("second-loss", &format!(r#"until: "2m", {USERS}"#))
         .step(20, r#"scale("deployment/web", 0)"#)
         .step(30, &kubectl("delete service web"));
-    assert_eq!(client.blamed(&["explain", "users", "--at", "60s"]), [20, 30]);
+    assert_eq!(client.blamed(&["explain", "--at", "60s"]), [20, 30]);
 }
 
 #[test]

@@ -231,6 +231,12 @@ impl Explainer<'_> {
         let Some(origin) = origin else { return chain };
 
         let mut links = self.chain(origin, false);
+        // The second cause of an Event is often the next link of its first one.
+        let followed = links.iter().filter(|link| link.relation == Relation::Because);
+        let followed: Vec<FactId> = followed.map(|link| link.fact).collect();
+        links.retain(|link| {
+            !(link.is_fact && link.relation == Relation::Besides && followed.contains(&link.fact))
+        });
         for step in steps.into_iter().rev() {
             if links.iter().all(|link| link.fact != step.fact) {
                 let waits = Vec::new();

@@ -92,8 +92,8 @@ pub(super) fn autoscalers_behind(run: &Run, report: &RunReport, lang: Lang) -> V
             return None;
         }
         let part = crate::runner::narrow_to_deciding_part(&expectation.value, &failure.observed);
-        let object = failure.about.clone().or_else(|| subject_of(&part))?;
-        explainer.autoscaler_behind(&part, &object)
+        let object = failure.about.clone().or_else(|| subject_of(&part));
+        explainer.autoscaler_behind(&part, object)
     });
     findings.take(MAX_SUBJECTS).collect()
 }

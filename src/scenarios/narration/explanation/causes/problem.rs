@@ -207,8 +207,8 @@ impl Problem {
 
         let diagnosis = vec![finding.clone()];
         let explanation = Explanation { at, diagnosis, ..Explanation::default() };
-        let start = Some(EpisodeStart { at: phase.start, fact: None });
-        let problem = Problem { start, ..Problem::to_replay(run, subject, &explanation, finding)? };
+        let problem = Problem::to_replay(run, subject, &explanation, finding)?;
+        let problem = problem.begun_at(phase.start, None);
         Some(problem.with_record(run, finding, recorded::own_causes(finding)))
     }
 
@@ -297,6 +297,12 @@ impl Problem {
         Problem::new(Symptom::LostRequests(Some(client), from, faulty_object(finding)), None, to)
     }
 
+    /// Dates the problem by its episode in the history. `origin` is the fact at which the chain of its first phase
+    /// begins.
+    pub(crate) fn begun_at(self, at: SimTime, origin: Option<FactId>) -> Problem {
+        Problem { start: Some(EpisodeStart { at, fact: origin }), ..self }
+    }
+
     /// The problem of one finding in the diagnosis of the cluster.
     pub fn of_finding(run: &Run, finding: &Finding) -> Option<Problem> {
         let diagnosis = vec![finding.clone()];
@@ -304,9 +310,9 @@ impl Problem {
         Problem::of_explanation(run, &Subject::Cluster, &explanation)
     }
 
-    /// Whether the run recorded a fault or a command as the problem's cause.
+    /// Whether the run recorded a fault or a command as the cause of the problem's present state.
     pub const fn has_recorded_cause(&self) -> bool {
-        !self.recorded.is_empty()
+        !self.recorded.is_empty() || !self.later.is_empty()
     }
 
     /// Whether the problem is a reason for which the run fails.

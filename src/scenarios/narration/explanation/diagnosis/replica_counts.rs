@@ -28,6 +28,14 @@ const fn predicate_of(expectation: &Expectation) -> Option<&Predicate> {
     }
 }
 
+/// The Service whose endpoints a predicate counts.
+fn counted_service(predicate: &Predicate) -> Option<(Kind, ObjectKey)> {
+    let Predicate::Endpoints(spec) = predicate else { return None };
+    let service = spec.service.value.as_str();
+    let (namespace, service) = service.split_once('/').unwrap_or(("default", service));
+    Some((Kind::Service, ObjectKey::new(namespace, service)))
+}
+
 /// Whether a workload's number of `replicas` may be why a predicate fails. If the workload lacks pods that it wants,
 /// that explains a failure to have as many.
 fn depends_on_replicas(predicate: &Predicate, replicas: i32, is_well: bool) -> bool {
@@ -49,9 +57,10 @@ impl<'r> Explainer<'r> {
     pub(crate) fn autoscaler_behind(
         &self,
         expectation: &Expectation,
-        object: &(Kind, ObjectKey),
+        object: Option<(Kind, ObjectKey)>,
     ) -> Option<Finding> {
-        let (kind, key) = object;
+        let object = object.or_else(|| counted_service(predicate_of(expectation)?))?;
+        let (kind, key) = &object;
         if *kind == Kind::HorizontalPodAutoscaler {
             return self.kept_replicas(self.get(&key.namespace, &key.name)?);
         }

@@ -231,7 +231,8 @@ impl Episode {
     fn problem(&self, explainer: &Explainer<'_>, subject: &Subject) -> Option<Problem> {
         if let Some((client, from, to)) = &self.losses {
             let reason = self.worst_phase()?.main_reason()?;
-            return Some(Problem::of_period(client.clone(), *from, *to, &reason.finding));
+            let problem = Problem::of_period(client.clone(), *from, *to, &reason.finding);
+            return Some(problem.begun_at(self.since(), self.reasons().next()?.0.chain_start));
         }
         let phase = self.phases.first().filter(|_| self.impact != Impact::RefusedCommand)?;
         let (reason, _) = phase.reasons.first()?;
