@@ -135,6 +135,10 @@ const DASHBOARD = {
     await other.click("#files");
     await other.locator("#stored li", { hasText: new RegExp(`first pod.*${new Date().getFullYear()}`, "i") }).locator("button", { hasText: "Open" }).click();
     await shows(other, "#time", /^20/);
+    const workbench = await profile.open("en/workbench.html");
+    await workbench.click("#work-bar button");
+    await workbench.locator("#stored button", { hasText: "Open" }).click();
+    await shows(workbench, "#messages", "open again");
   },
 };
 

@@ -3,7 +3,7 @@ import { exportWork } from "./archive.js";
 import { load, make } from "./dom.js";
 import { send } from "./engine.js";
 import { addNotice, dismiss } from "./panel/notices.js";
-import { chooseImport, showWork } from "./work-dialog.js";
+import { chooseImport, shortName, showWork } from "./work-dialog.js";
 
 /** @type {Page.Host} */
 const host = {
@@ -12,6 +12,7 @@ const host = {
   importFiles: (files) => send({ do: "import", files }),
   restoreExam: (name) => send({ do: "restore_exam", name }),
   tell: (text) => addNotice(make("p", {}, text)),
+  opener: (name) => (name.startsWith(".prova/oturum") ? () => location.assign(`dashboard.html#session=${shortName(name)}`) : undefined),
 };
 
 Prova.myWork = async (action) => {
