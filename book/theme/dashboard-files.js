@@ -50,10 +50,10 @@ spec:
   const current = () => open.files[$("editor-file").selectedIndex];
   const textOf = (file) => (file === open.shown ? view.state : file.state)?.doc.toString() ?? file.draft;
   const isChanged = (file) => textOf(file) !== file.text.replaceAll("\r\n", "\n");
-  /** A file as its draft knows it. */
+  /** The fields of a file that the functions for drafts need. */
   const sourceOf = ({ path, text }) => ({ path, text, given: !workspace.files.has(path) });
 
-  /** Stores what was typed. For a waiting command that is a kept version, which goes once the command has the text. */
+  /** Stores what was typed as a draft. For `vi` and `kubectl edit` it is a kept version, which saving removes. */
   const keepTyped = (file, text = textOf(file)) => {
     if (file.readonly) return;
     if (open.kind !== "object") return workspace.keepDraft(sourceOf(file), isChanged(file) ? text : file.text);

@@ -311,7 +311,7 @@
         send("address");
       }
     }
-    // From its first change on, a run must not have the address of the unchanged one.
+    // Update the address as soon as a run is stored as a session, because the old one opens the unchanged run.
     if (Object.keys(response.writes).some((name) => name.startsWith(".prova/oturum")) && (!frame?.run?.playing || !address.startsWith("session="))) send("address");
     // What an import or an export has to say is not replaced by the engine's other messages.
     const topic = request.dashboard?.import ? "import" : request.dashboard === "export" ? "export" : "engine";

@@ -81,7 +81,7 @@ async function unzip(file) {
   return Object.entries(entries);
 }
 
-/** The engine knows which files grading reads. If it does not run, their names have to do. @param {Page.Host} host */
+/** Asks the engine which files grading reads. If the engine cannot start, selects them by name. @param {Page.Host} host */
 async function answerNames(host) {
   const known = (await host.contents())?.answers;
   return known ?? [...files.keys()].filter((name) => /^(alistirmalar\/|exam-|\.prova\/ilerleme\.ron$)/.test(name) && !originalOf(name));

@@ -48,5 +48,5 @@ for (const key of keys.sort((one, other) => isOwnLanguage(other) - isOwnLanguage
     // A value that cannot be read stays where it is.
   }
 }
-// The page has drawn itself without them.
+// The page was drawn before the values were moved.
 if (earlierKeys().length < keys.length && !isAtRisk()) location.reload();

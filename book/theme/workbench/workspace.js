@@ -27,7 +27,7 @@ export const files = new Map();
 const seen = new Map();
 /** The files that the browser has not taken yet, with the times of their changes. Null is an unknown time. @type {Map<string, number | null>} */
 const unstored = new Map();
-/** The times that the texts of a running import had elsewhere. @type {Map<string, number | null>} */
+/** During an import, the modification time of each imported text. @type {Map<string, number | null>} */
 export const importedTimes = new Map();
 /** The revision at which each file's last change was announced. @type {Map<string, number>} */
 const announced = new Map();
@@ -82,7 +82,7 @@ function announce(name, conflict = false) {
   for (const listener of listeners) listener.onChange?.({ name, text: files.get(name) ?? null, conflict });
 }
 
-/** The teacher's grading chooses among copies by their times, so looking at an incident's cluster is no change. @param {string} name @param {string | null} text */
+/** Queues a write. `prova grade` chooses among copies by their times, so a journal that gained only reads keeps its time. @param {string} name @param {string | null} text */
 function stage(name, text) {
   const old = files.get(name);
   const isSame = old === text || old !== undefined && text !== null && name.endsWith("/journal.txt") && writesOf(old) === writesOf(text);
@@ -106,7 +106,7 @@ export function keep(name, text, suffix = ".eski") {
 
 /** Stores what the browser has not taken yet. */
 function flush() {
-  // A renamed file is stored under its new name before the old one is given up.
+  // New files come first, and a file waits for its kept version, so that a full storage never loses the old text.
   for (const name of [...unstored.keys()].sort((one, other) => Number(seen.has(one)) - Number(seen.has(other)))) {
     if (seen.has(name) && [...unstored.keys()].some((other) => originalOf(other) === name)) continue;
     const text = files.get(name) ?? null;
@@ -142,7 +142,7 @@ function merge(name, unseen) {
 /**
  * Stores texts by name; null removes a file.
  * @param {Record<string, string | null>} writes
- * @param {number} [since] For the engine's writes, the revision that it knew. It needs no announcement of them.
+ * @param {number} [since] Only for the engine's writes: the revision that the engine had seen. They are not announced back to it.
  */
 export function write(writes, since) {
   const names = [];
@@ -150,7 +150,7 @@ export function write(writes, since) {
     const there = stored(PREFIX + name);
     const isMissed = since !== undefined && (announced.get(name) ?? 0) > since;
     const unseen = there !== null && there !== seen.get(name) ? there : isMissed ? files.get(name) : undefined;
-    // Without its old text, a kept version that is overwritten does not count as kept already.
+    // If the file is itself a kept version, replace its text first. Otherwise `keep` would find the old text there, and make no copy.
     if (unseen !== undefined && originalOf(name)) stage(name, text);
     if (unseen !== undefined && unseen !== text && !merge(name, unseen)) continue;
     stage(name, text);

@@ -6,7 +6,7 @@ import { files, namesIn, originalOf, writesOf } from "../workspace.js";
 
 /** A verdict is in one language, and another engine may judge differently. */
 const EDITION = `{{tr|en}} ${document.documentElement.dataset.engineId}`;
-/** The task whose first grading has ended, or was replaced by a check. */
+/** The task for which the engine's verdict now applies, instead of the stored one. */
 let settled = "";
 
 /** Changes with the answer that `prova grade` would read. @param {string} id */
