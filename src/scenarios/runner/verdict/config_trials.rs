@@ -82,7 +82,11 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
     if !applies_to(run) {
         return Vec::new();
     }
-    let subjects = find_subjects(run);
+    let mut subjects = find_subjects(run);
+    // A lost key has already been named, and a trial would only repeat that the pod cannot start.
+    for lost in cx.earlier.untested().filter(|found| found.code == "reference-lost") {
+        subjects.retain(|workload, _| lost.object.as_ref() != Some(&workload.1));
+    }
     let trial = std::cell::LazyCell::new(|| Trial::play(run, &subjects, &[]));
     let control = std::cell::LazyCell::new(|| {
         let configs: OrderedSet<_> = subjects.values().flat_map(|one| &one.configs).collect();
