@@ -16,7 +16,7 @@ const APPLICATION: &str = r#"
 ---
 {kind: Deployment, apiVersion: apps/v1, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: "nginx:1.27",
-  livenessProbe: {httpGet: {port: 81, path: "/?token=Sesame-4"}}}]}}}}
+  readinessProbe: {exec: {command: ["false"]}}, livenessProbe: {httpGet: {port: 81, path: "/?token=Sesame-4"}}}]}}}}
 "#;
 
 const CHANGE: &str = r#"
