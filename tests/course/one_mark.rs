@@ -134,6 +134,7 @@ fn an_exercise_of_another_course_is_reported_as_not_graded() {
     let dir = test_dir("one-mark-course");
     let ada = dir.join("class/ada");
     write_file(&ada, &answer_path(), &answer(true));
+    write_file(&dir, &format!("class/ben/{}", answer_path()), &answer(true));
     for name in ["23-a-own", "23-a-own-old", "backup", "practice-config-1-13", "exam-config-1-13"] {
         write_file(&ada, &format!("alistirmalar/{name}/revision.txt"), "1234\n");
         write_file(&ada, &format!("alistirmalar/{name}/web.yaml"), "kind: Pod\n");
@@ -144,7 +145,7 @@ fn an_exercise_of_another_course_is_reported_as_not_graded() {
         assert!(exit == 0 && printed.contains("`--course`"), "{printed}");
         assert!(read(&dir, "t.csv").contains("ada;1;2;passed;not-graded;1;"), "{printed}");
     }
-    assert_eq!(grade("grade class 23", &dir).0, ["ada not-graded"]);
+    assert_eq!(grade("grade class 23", &dir).0, ["ada not-graded", "ben missing"]);
     assert!(!grade("grade class 01", &dir).1.contains("--course"));
 }
 
@@ -171,7 +172,7 @@ fn a_later_copy_that_passes_leaves_a_failing_answer_to_the_teacher() {
     let (rows, printed) = grade("grade class", &dir);
     assert_eq!(rows, ["ada not-graded", "ben failed", "can failed", "ece passed"]);
     let both = format!(
-        "ada/alistirmalar/{EXERCISE} does not pass, but the copy class/ada/alistirmalar 2/"
+        "ada/alistirmalar/{EXERCISE} does not pass, but the later copy class/ada/alistirmalar 2/"
     );
     assert!(printed.contains(&both), "{printed}");
 }

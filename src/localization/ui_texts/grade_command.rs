@@ -129,8 +129,8 @@ crate::texts! {
             en: "not graded, because this exercise is unknown; if it is from your own course, give the course's folder with `--course`",
         },
         LaterCopyPasses {
-            tr: "{graded} geçmiyor, ancak daha yeni olabilecek {later} kopyası geçiyor; hangisinin sayılacağına karar verin, ötekini kaldırıp yeniden notlandırın",
-            en: "{graded} does not pass, but the copy {later}, which may be later, does; decide which one counts, remove the other, and grade again",
+            tr: "{graded} geçmiyor, ancak daha sonra kaydedilen {later} kopyası geçiyor; hangisinin sayılacağına karar verin, ötekini kaldırıp yeniden notlandırın",
+            en: "{graded} does not pass, but the later copy {later} does; decide which one counts, remove the other, and grade again",
         },
         HtmlHelp { tr: "notları ve her onarımın değerlendirmesini tek bir HTML dosyasına da yazar", en: "Also write the marks and a review of each repair to one HTML file" },
         ReportTitle { tr: "Sınıf raporu", en: "Class report" },
