@@ -164,7 +164,7 @@ fn document_has_a_missing_separator_only_if_an_object_is_lost() {
     for (text, is_lost) in [
         (format!("{first}{}", object("B", "name: a")), true),
         (format!("{first}{}", object("A", "name: b")), true),
-        (format!("{first}{}", object("A", "name: a, namespace: n")), true),
+        (format!("{first}{}", object("A", "name: a, namespace: shop")), true),
         (format!("{first}{first}{}", object("B", "name: a")), true),
         (object("A", "generateName: a").repeat(2), true),
         (format!("{list}{first}"), true),
