@@ -52,12 +52,17 @@ class Profile {
       this.openers.push(opener);
     }
     this.opened = 0;
-    await this.openers[0].evaluate((own) => {
-      localStorage.clear();
-      Object.assign(localStorage, own);
-    }, entries);
-    // Each process has its own cache of the storage.
-    for (const opener of this.openers) await opener.waitForFunction((count) => localStorage.length === count, Object.keys(entries).length, { polling: 50 });
+    // Each process has its own cache of the storage, and a closed tab's last write may still be on its way.
+    for (let attempt = 0; attempt < 100; attempt++) {
+      await this.openers[0].evaluate((own) => {
+        localStorage.clear();
+        Object.assign(localStorage, own);
+      }, entries);
+      await this.openers[0].waitForTimeout(100);
+      const counts = await Promise.all(this.openers.map((opener) => opener.evaluate(() => localStorage.length)));
+      if (counts.every((count) => count === Object.keys(entries).length)) return;
+    }
+    assert.fail("the storage cannot be emptied");
   }
 
   /** Returns the path of the file that a click downloads. @param {Tab} page @param {string} selector */
