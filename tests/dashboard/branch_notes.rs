@@ -154,9 +154,11 @@ fn orders_fail_at_the_frontend_only_if_it_loses_them() {
 
 #[test]
 fn deleted_quota_forbids_no_pod() {
-    let typed = |command: &str| format!("K {} enter esc", command.replace(' ', " space "));
-    let create = typed("kubectl create quota few --hard=pods=7");
-    let delete = typed("kubectl delete quota few");
+    let step = |command: &str| {
+        format!(": do space kubectl(\"{}\") enter", command.replace(' ', " space "))
+    };
+    let create = step("create quota few --hard=pods=7");
+    let delete = step("delete quota few");
     let line = format!("g 50 enter {create} g 125 enter {delete} g 135 enter");
     let text = transcript("leader-election", &line);
     assert!(text.contains("backend pods wait for their controller to try again"), "{text}");
