@@ -46,3 +46,20 @@ fn a_blocked_drain_fails_the_run_however_it_is_written() {
         assert!(printed.contains("node/n2"), "{step}: {printed}");
     }
 }
+
+#[test]
+fn a_drain_at_the_prompt_stays_blocked_after_an_uncordon_until_its_pod_is_gone() {
+    let scenario = format!(r##"(title: "t", until: "3m", apply: [inline(r#"{MANIFESTS}"#)])"##);
+    for (name, afterwards, expected) in
+        [("blocked", "", 1), ("gone", "kubectl delete pod db-0\n", 0)]
+    {
+        let dir = dir_with_file(&format!("prompt-drain-{name}"), "a.ron", &scenario);
+        let _ = std::fs::remove_file(dir.join("s.ron"));
+        let script = format!(
+            "sleep 40\nkubectl drain n2 --ignore-daemonsets --timeout 8s\nkubectl uncordon n2\n{afterwards}sleep 20\n"
+        );
+        crate::shell::run("shell a.ron --save s.ron", &script, &dir);
+        let output = prova(&["run", "-q", "s.ron", "--lang", "en"], &dir);
+        assert_eq!(process_exit_code(&output), expected, "{}", stdout_text(&output));
+    }
+}

@@ -1,10 +1,10 @@
 //! Finds pending and failed drains.
 //!
-//! The prompt and real clients are recorded as API requests. Their drain is a cordoned node with a pod whose eviction
-//! a budget has refused, and still refuses.
+//! The prompt and real clients are recorded as API requests. Their drain is an eviction that was refused while the
+//! pod's node was cordoned. As for a step, uncordoning the node does not complete it.
 
 use crate::api::{Kind, Node, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommandRun, FactKind, Observation};
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
@@ -64,17 +64,10 @@ pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
         return drains;
     }
 
-    let mut refused_requests: OrderedSet<ObjectKey> = OrderedSet::new();
     for run in observation.command_runs() {
         if run.command.verb == CommandVerb::Drain {
             drains.retain(|drain| !run.command.names(Kind::Node, &drain.node));
             drains.extend(unfinished_nodes(run, observation));
-        } else if let (Some(pod), Some((_, outcome))) = (run.command.evicted_pod(), run.answer) {
-            if outcome.is_err() {
-                refused_requests.insert(pod);
-            } else {
-                refused_requests.remove(&pod);
-            }
         }
     }
     for drain in drains.iter_mut().filter(|drain| drain.why == DrainStatus::Waits) {
@@ -83,8 +76,8 @@ pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
         }
     }
 
-    let cordoned = observation.model.of::<Node>().filter(|node| node.spec.unschedulable);
-    for node in cordoned.map(|node| &node.metadata.name) {
+    let refused_requests = refused_on_cordoned_nodes(observation);
+    for node in observation.model.of::<Node>().map(|node| &node.metadata.name) {
         if drains.iter().all(|drain| drain.node != *node)
             && let Some(budget) = blocking_budget(node, &refused_requests, observation)
         {
@@ -92,6 +85,33 @@ pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
         }
     }
     drains
+}
+
+/// The pods whose eviction request was refused on a cordoned node, and that have not gone since.
+fn refused_on_cordoned_nodes(observation: &Observation) -> OrderedSet<ObjectKey> {
+    // A long run prunes its changes, so a node without one counts as it is now.
+    let mut is_cordoned: OrderedMap<&Str, bool> = OrderedMap::new();
+    for node in observation.model.of::<Node>() {
+        is_cordoned.insert(&node.metadata.name, node.spec.unschedulable);
+    }
+
+    let mut refused = OrderedSet::new();
+    for (_, fact) in observation.facts.iter() {
+        if let FactKind::Changed(change) = &fact.what {
+            if let Some(node) = change.new.as_ref().and_then(Node::of) {
+                is_cordoned.insert(&node.metadata.name, node.spec.unschedulable);
+            } else if change.kind == Kind::Pod && change.new.is_none() {
+                refused.remove(&change.key);
+            }
+        } else if let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(_)) }) = &fact.what
+            && let Some(key) = command.evicted_pod()
+            && let Some(pod) = observation.model.get(Kind::Pod, &key).and_then(Pod::of)
+            && is_cordoned.get(&pod.spec.node_name) == Some(&true)
+        {
+            refused.insert(key);
+        }
+    }
+    refused
 }
 
 /// The nodes that one `kubectl drain` has not finished with.

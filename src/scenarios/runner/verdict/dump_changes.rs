@@ -8,6 +8,7 @@ use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Container, Kind, ObjectKey, PodSpec};
 use crate::final_health::dump_baseline::dump_omits;
 use crate::kernel::OrderedSet;
+use crate::kubectl_description::describe_kubectl;
 use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::scenario::caveats::{Caveat, CaveatKind};
@@ -16,6 +17,7 @@ use crate::scenario::steps::Action;
 use crate::simulation_texts::LocalizedText;
 use crate::wire::cri::ContainerIndex;
 use crate::wire::process_messages::referenced_objects;
+use crate::wire::recorded_command::CommandVerb;
 
 use super::check::{Check, CheckContext, Finding};
 use super::open_questions::object_name;
@@ -134,7 +136,7 @@ pub(super) fn removed_field_assumption(run: &Run) -> Option<Assumption> {
         let Action::Kubectl(kubectl) = &step.action.value else {
             return matches!(step.action.value, Action::Apply(_));
         };
-        kubectl.command.value.split_whitespace().any(|word| word == "apply")
+        describe_kubectl(kubectl, &[]).verb == CommandVerb::Apply
     };
     let later = plan.steps.iter().filter(applies).flat_map(|step| &step.objects);
     let applied: OrderedSet<_> =

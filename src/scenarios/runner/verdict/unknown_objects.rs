@@ -12,18 +12,17 @@ use crate::scenario::expect::count::Events;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::steps::Action;
 
-/// Returns the first object in the expectation that never existed and is mentioned only by a `kubectl` or
-/// `request` step.
+/// Returns the first object in the expectation that never existed. Without a `kubectl` or `request` step, the loader
+/// has already refused such a name.
 pub(super) fn find_in_expectation(
     expectation: &Expectation,
     run: &Run,
 ) -> Option<(Kind, ObjectKey)> {
-    let steps = run.plan().steps.iter();
-    let texts: Vec<&str> = steps.filter_map(|step| text_of(&step.action.value)).collect();
-    if texts.is_empty() {
+    let mut actions = run.plan().steps.iter().map(|step| &step.action.value);
+    if !actions.any(|action| matches!(action, Action::Kubectl(_) | Action::Request(_))) {
         return None;
     }
-    let find = |predicate: &Predicate| find_in_predicate(predicate, &texts, run);
+    let find = |predicate: &Predicate| find_in_predicate(predicate, run);
     match expectation {
         Expectation::Always(spec) => find(&spec.that),
         Expectation::Never(spec) => find(&spec.that),
@@ -41,33 +40,20 @@ pub(super) fn find_in_expectation(
     }
 }
 
-fn text_of(action: &Action) -> Option<&str> {
-    if let Action::Kubectl(kubectl) = action {
-        return Some(&kubectl.command.value);
-    }
-    let Action::Request(request) = action else { return None };
-    request.body.as_ref().map(|body| body.value.as_str())
-}
-
-fn find_in_predicate(
-    predicate: &Predicate,
-    texts: &[&str],
-    run: &Run,
-) -> Option<(Kind, ObjectKey)> {
+fn find_in_predicate(predicate: &Predicate, run: &Run) -> Option<(Kind, ObjectKey)> {
     if let Predicate::All(parts) | Predicate::Any(parts) = predicate {
-        return parts.iter().find_map(|part| find_in_predicate(part, texts, run));
+        return parts.iter().find_map(|part| find_in_predicate(part, run));
     } else if let Predicate::Not(part) = predicate {
-        return find_in_predicate(part, texts, run);
+        return find_in_predicate(part, run);
     }
     topics_read_by(predicate).into_iter().find_map(|topic| {
         let (StateTopic::Object(kind, key) | StateTopic::EventsOf(kind, key)) = topic else {
             return None;
         };
-        let is_mentioned = texts.iter().any(|text| text.contains(key.name.as_str()));
         let is_excused = kind == Kind::Node
             || is_created_by_controllers(kind)
             || matches!(predicate, Predicate::Exists(_)) && has_failed_command(&key, run);
-        (is_mentioned && !is_excused && !is_known(kind, &key, run)).then_some((kind, key))
+        (!is_excused && !is_known(kind, &key, run)).then_some((kind, key))
     })
 }
 
