@@ -39,7 +39,7 @@ const USER_CHANGED: LocalizedText = LocalizedText {
     en: "{object}: runAsUser has changed, and the new user may be denied access to the data on {volume}. Check who owns the files on the real volume",
 };
 const DATA_MOVED: LocalizedText = LocalizedText {
-    tr: "{object}: {volume} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin",
+    tr: "{object}: {volume} için birim bağlaması (volumeMounts) ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin",
     en: "{object}: {volume} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and settings such as PGDATA or --datadir",
 };
 const DATA_SHARED: LocalizedText = LocalizedText {

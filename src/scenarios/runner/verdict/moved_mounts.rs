@@ -14,7 +14,7 @@ use super::open_questions::object_name;
 use super::program_findings::top_owner;
 
 const MOUNT_MOVED: LocalizedText = LocalizedText {
-    tr: "{object}: {name} konteynerinde {path} artık eskisi gibi bağlanmıyor; betiğinin dosyalarını bulup bulmayacağı dökümden anlaşılmıyor, çünkü betik dökümde olmayan bir değişken ya da dosya yüzünden erken bitiyor. Kullandığı ConfigMap ve Secret nesnelerini bildirim dosyalarına ekleyin",
+    tr: "{object}: {name} konteynerinde {path} yolundaki birim bağlaması (volumeMounts) değişti; betiğinin dosyalarını bulup bulmayacağı dökümden anlaşılmıyor, çünkü betik dökümde olmayan bir değişken ya da dosya yüzünden erken bitiyor. Kullandığı ConfigMap ve Secret nesnelerini bildirim dosyalarına ekleyin",
     en: "{object}: container {name} no longer mounts {path} as before, and the dump does not show whether its script still finds its files, because the script ends early without a variable or file that the dump omits. Add its ConfigMaps and Secrets to the manifests",
 };
 

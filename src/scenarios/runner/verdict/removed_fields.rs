@@ -30,7 +30,7 @@ use surplus::SurplusFields;
 pub(super) const CHECK: Check = Check { name: "removed-fields", find };
 
 const FIELD_REMOVED: LocalizedText = LocalizedText {
-    tr: "{object}: koşu yalnızca {fields} korunursa geçiyor; oysa bildirim dosyalarında bu alan yok. Alanı başka bir istemci eklemediyse Helm siler. Chart'a ekleyin",
+    tr: "{object}: koşu yalnızca bildirim dosyalarında bulunmayan {fields} korunursa geçiyor. Helm, başka bir istemcinin eklemediği alanları siler. Eksik olanı chart'a ekleyin",
     en: "{object}: the run passes only if it keeps {fields}, which the manifests lack. Helm removes that, unless another client set it. Add it to the chart",
 };
 
