@@ -20,6 +20,35 @@ use super::{Args, Condition, Explainer, Finding, FindingLevel, list, machine_fau
 const MAX_PODS_PER_WORKLOAD: usize = 200;
 const MAX_PODS_IF_LARGE: usize = 16;
 
+/// The endings of the fields of a pod spec that hold an image, a number or the name of an object.
+const PUBLIC_FIELDS: [&str; 15] = [
+    "].image",
+    "].imagePullPolicy",
+    "].containerPort",
+    "].mountPath",
+    "httpGet.port",
+    "tcpSocket.port",
+    "Seconds",
+    "Threshold",
+    "securityContext.runAsUser",
+    "serviceAccountName",
+    "Ref.name",
+    "Ref.key",
+    "configMap.name",
+    "secret.secretName",
+    "persistentVolumeClaim.claimName",
+];
+
+/// Whether the value at this path of a pod spec may be a password. Any field may, unless it is known not to.
+fn can_hold_password(path: &str) -> bool {
+    // A driver chooses the keys of these maps.
+    let is_free_form = path.contains(".volumeAttributes") || path.contains(".options");
+    let is_public = path.contains("].resources")
+        || path.starts_with("nodeSelector")
+        || PUBLIC_FIELDS.iter().any(|field| path.ends_with(field));
+    is_free_form || !is_public
+}
+
 fn is_outdated(pod: &Pod, set: &StatefulSet) -> bool {
     pod.metadata
         .labels
@@ -218,12 +247,9 @@ impl Explainer<'_> {
         let has_dump = self.run.plan().cluster.snapshot.is_some();
         let changes = list(fields.iter().filter_map(|(path, old, new)| {
             let path = path.strip_prefix("spec.template.spec.")?;
-            // Any word of a dump's command may be a password.
-            let has_command = ["command", "args"].iter().any(|field| {
-                path.contains(&format!(".{field}")) || old.contains(&format!("\"{field}\":"))
-            });
-            let change =
-                if has_dump && has_command { path } else { &format!("{path}: {old} → {new}") };
+            // After a rollback, the new value is the dump's too.
+            let is_hidden = has_dump && can_hold_password(path);
+            let change = if is_hidden { path } else { &format!("{path}: {old} → {new}") };
             Some(quote(change))
         }));
         (!changes.is_empty())
@@ -305,5 +331,30 @@ impl Explainer<'_> {
             remarks.push(finding.field("spec.replicas"));
         }
         self.past_hold(object).into_iter().chain(remarks).chain(scale_down).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::can_hold_password;
+
+    #[test]
+    fn only_fields_that_are_known_to_hold_no_password_show_their_values() {
+        for path in [
+            "containers[c]",
+            "containers[c].args[1]",
+            "containers[c].readinessProbe.httpGet.path",
+            "volumes[v].csi.volumeAttributes.password",
+            "volumes[v].csi.volumeAttributes.secretRef.key",
+        ] {
+            assert!(can_hold_password(path), "{path}");
+        }
+        for path in [
+            "containers[c].image",
+            "containers[c].resources.limits.memory",
+            "containers[c].readinessProbe.httpGet.port",
+        ] {
+            assert!(!can_hold_password(path), "{path}");
+        }
     }
 }
