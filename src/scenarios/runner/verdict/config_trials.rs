@@ -6,8 +6,10 @@
 //! dump's content, which is usually unknown. What fails there too is not due to the change: the node may be cordoned,
 //! or a probe may need a file that only the real program writes.
 
+mod predictions;
+
 use prova_shell::GuessKind;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::api::omitted_values::{
     OMITTED_BASE64, OMITTED_VALUE, PLACEHOLDER_ANNOTATION, is_content_omitted, omitted_sources,
@@ -28,11 +30,13 @@ use crate::wire::kubectl_messages::KubectlCommand;
 
 use super::check::{Check, CheckContext, Finding};
 use super::dump_changes::indexed_containers;
+use super::ignored_causes::object_of_cause;
 use super::removed_fields::surplus::desired_state;
+use super::removed_fields::{Problem, problems_of};
 use super::untried_manifests::{
     content_changes, has_started_before, unloaded_configs, used_configs,
 };
-use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
+use super::{Assumption, Verdict, VerdictCause, VerdictReason, VerdictStatus};
 
 pub(super) const CHECK: Check = Check { name: "config-trials", find };
 
@@ -94,30 +98,51 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
         Trial::play(run, &subjects, &earlier)
     });
 
+    let known = problems_of(&cx.earlier);
     let (mut findings, mut tried) = (Vec::new(), OrderedSet::new());
     for (workload, subject) in subjects.iter() {
-        let Some((status, reason)) = trial.failure(workload) else {
-            if has_replaced(&trial.run, workload, subject) {
-                tried.insert(workload.clone());
-            }
-            continue;
+        // Content that the dump omits may be what has always run, so a problem that rests on a guess proves nothing.
+        let has_changed = subject.configs.iter().any(|id| dumped_content(run, id).is_some());
+        let is_credible = |status| {
+            (status == VerdictStatus::Failed || has_changed)
+                && !trial.may_lack_variable(workload, subject)
         };
-        let exit = (trial.exits(workload))
-            .find(|exit| control.exits(workload).all(|other| other.container != exit.container));
-        let is_new =
-            exit.is_some() || control.failure(workload).is_none_or(|(other, _)| other < status);
-        // Content that the dump omits may be what has always run, so a failure that rests on a guess proves nothing.
-        let has_changed = |id| dumped(run, id).is_some_and(|old| !is_content_omitted(old));
-        let is_credible = exit.is_some_and(|exit| exit.reason.is_some())
-            || (status == VerdictStatus::Failed || subject.configs.iter().any(has_changed))
-                && !trial.may_lack_variable(workload, subject);
-        if is_new && is_credible {
-            let configs = subject.configs.iter().cloned().collect();
-            let failure = PastFailure::NewContent(configs, describe_failure(exit, reason));
-            let cause = VerdictCause::Past(workload.0, workload.1.clone(), failure);
-            findings.push(Finding::Reason(status, cause));
+        let mut new = Vec::new();
+        let failure = trial.failure(workload);
+        if let Some((status, reason)) = failure {
+            let exit = (trial.exits(workload)).find(|exit| {
+                control.exits(workload).all(|other| other.container != exit.container)
+            });
+            let is_new =
+                exit.is_some() || control.failure(workload).is_none_or(|(other, _)| other < status);
+            if is_new && (exit.is_some_and(|exit| exit.reason.is_some()) || is_credible(status)) {
+                let configs = subject.configs.iter().cloned().collect();
+                let failure = PastFailure::NewContent(configs, describe_failure(exit, reason));
+                let cause = VerdictCause::Past(workload.0, workload.1.clone(), failure);
+                new.push(Finding::Reason(status, cause));
+            }
+        }
+
+        let others = trial.other_problems(workload, &known);
+        let caveats = predictions::new_caveats(cx, workload, &subject.configs);
+        let is_clean = failure.is_none() && others.is_empty() && caveats.is_empty();
+        if new.is_empty() {
+            for (problem, reason) in others {
+                if is_credible(reason.status) && !problems_of(&control.verdict).contains(&problem) {
+                    new.push(Finding::Reason(reason.status, reason.cause.clone()));
+                }
+            }
+        }
+        if new.is_empty() {
+            let certain = caveats.into_iter().filter(|found| found.is_due_to_change);
+            new.extend(
+                certain.map(|found| Finding::inconclusive(VerdictCause::Caveat(found.caveat))),
+            );
+        }
+        if !new.is_empty() || is_clean && has_replaced(&trial.run, workload, subject) {
             tried.insert(workload.clone());
         }
+        findings.extend(new);
     }
     findings.extend(unloaded_configs(run, &tried).map(Finding::LeadingAssumption));
     findings
@@ -185,15 +210,26 @@ fn pods_of<'r>(run: &'r Run, workload: &ObjectId) -> Vec<&'r Pod> {
     run.seen().map(|seen| seen.model.pods_of(workload.0, &workload.1)).unwrap_or_default()
 }
 
+/// A ConfigMap or Secret as the dump has it, unless the dump omits its content.
+fn dumped_content<'r>(run: &'r Run, id: &ObjectId) -> Option<&'r Object> {
+    dumped(run, id).filter(|old| !is_content_omitted(old))
+}
+
+/// A ConfigMap or Secret with its keys, but with unknown values.
+fn without_values(config: &Object) -> Value {
+    let mut json = desired_state(config);
+    let marker = if config.kind() == Kind::Secret { OMITTED_BASE64 } else { OMITTED_VALUE };
+    let values = json["data"].as_object_mut().into_iter().flat_map(|data| data.values_mut());
+    values.for_each(|value| *value = marker.into());
+    json
+}
+
 /// A ConfigMap or Secret for the control. If the dump omits its content, it has the present keys with unknown values.
 fn as_dumped(run: &Run, id: &ObjectId) -> Option<Object> {
-    let mut json = desired_state(run.seen()?.model.get(id.0, &id.1)?);
-    if let Some(old) = dumped(run, id).filter(|old| !is_content_omitted(old)) {
+    let mut json = without_values(run.seen()?.model.get(id.0, &id.1)?);
+    if let Some(old) = dumped_content(run, id) {
         json = desired_state(old);
     } else {
-        let marker = if id.0 == Kind::Secret { OMITTED_BASE64 } else { OMITTED_VALUE };
-        let values = json["data"].as_object_mut().into_iter().flat_map(|data| data.values_mut());
-        values.for_each(|value| *value = marker.into());
         json["metadata"]["annotations"] = json!({ PLACEHOLDER_ANNOTATION: "true" });
     }
     json["data"][CONTROL_KEY] = "".into();
@@ -260,6 +296,21 @@ impl Trial {
             is_affected.then_some((reason.status, detail))
         });
         failures.max_by_key(|(status, _)| *status)
+    }
+
+    /// The problems of a workload apart from its health, except for the `known` ones.
+    fn other_problems(
+        &self,
+        workload: &ObjectId,
+        known: &[Problem],
+    ) -> Vec<(Problem, &VerdictReason)> {
+        let all = problems_of(&self.verdict).into_iter().zip(&self.verdict.reasons);
+        let others = all.filter(|(problem, reason)| {
+            !matches!(reason.cause, VerdictCause::Object(..))
+                && object_of_cause(&reason.cause).as_ref() == Some(&workload.1)
+                && !known.contains(problem)
+        });
+        others.collect()
     }
 
     fn exits(&self, workload: &ObjectId) -> impl Iterator<Item = &Exit> {

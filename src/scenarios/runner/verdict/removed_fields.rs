@@ -46,7 +46,7 @@ type FieldId = (usize, usize);
 
 /// Identifies a reason across replays, in which pods have other names.
 #[derive(PartialEq)]
-struct Problem {
+pub(super) struct Problem {
     status: VerdictStatus,
     cause: Discriminant<VerdictCause>,
     expectation: Option<usize>,
@@ -54,7 +54,8 @@ struct Problem {
     object: Option<ObjectKey>,
 }
 
-fn problems_of(verdict: &Verdict) -> Vec<Problem> {
+/// One problem for each reason, in the same order.
+pub(super) fn problems_of(verdict: &Verdict) -> Vec<Problem> {
     let problems = verdict.reasons.iter().map(|reason| Problem {
         status: reason.status,
         cause: discriminant(&reason.cause),
