@@ -34,6 +34,7 @@ use crate::kernel::{
 use crate::observe::{DumpPasswords, InvariantViolation, Observation};
 use crate::scenario::context::{ActiveFaults, StepContext};
 use crate::scenario::plan::Plan;
+use crate::verdict::removed_fields::conflicts::without_conflicts;
 use crate::wire::kube_proxy_messages::ProxyIn;
 
 use super::action_journal::{UserAction, UserActions};
@@ -133,10 +134,15 @@ impl Run {
     ///
     /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
-        Run::boot(legacy_templates::resolve(plan, options.seed), options)
+        let plan = legacy_templates::resolve(plan, options.seed);
+        // A stored file may name the pods of a run that kept the conflicting fields.
+        let missing =
+            |plan: &Arc<Plan>| legacy_templates::count_missing_names(plan.clone(), options.seed);
+        let variant = without_conflicts(&plan).filter(|variant| missing(variant) <= missing(&plan));
+        Run::boot(variant.unwrap_or(plan), options)
     }
 
-    fn boot(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
+    pub(crate) fn boot(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
         let seed = options.seed.unwrap_or(plan.seed);
         let spec = build_cluster_spec(&plan);
         let mut sim = build(&spec, seed)?;

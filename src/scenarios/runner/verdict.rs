@@ -41,7 +41,7 @@ mod open_questions;
 mod pending_requests;
 mod program_findings;
 mod relevant_caveats;
-mod removed_fields;
+pub(crate) mod removed_fields;
 mod run_conditions;
 mod uncalled_webhooks;
 mod unhealthy_objects;

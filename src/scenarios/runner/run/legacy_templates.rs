@@ -146,7 +146,7 @@ fn may_change_template(action: &Action, objects: &[Object]) -> bool {
 
 /// Runs the plan without observers and counts the generated names that do not exist. A name in a step must
 /// exist when the step begins, and any other name at some time during the run.
-fn count_missing_names(plan: Arc<Plan>, seed: Option<u64>) -> usize {
+pub(super) fn count_missing_names(plan: Arc<Plan>, seed: Option<u64>) -> usize {
     // The first request of a loop has all of its names.
     let steps = plan.steps.iter().enumerate();
     let steps =

@@ -1,12 +1,13 @@
 //! Finds the fields that a run needs, although the manifests no longer have them and Helm would remove them.
 //!
 //! Helm keeps its last manifest in a Secret, which a dump lacks, so Prova cannot know whether Helm or another client
-//! set a field. The run keeps every such field, as `kubectl apply` does. A replay removes them all. If that has a new
-//! problem, further replays find the fields that are to blame.
+//! set a field. The run keeps such fields, as `kubectl apply` does, except for those that conflict with the manifest.
+//! A replay removes them all. If that has a new problem, further replays find the fields that are to blame.
 //!
 //! Removing a field from a pod template starts a rollout, which may have problems of its own. So every replay rolls
 //! out the same workloads, and one that removes nothing, the control, shows which problems are not new.
 
+pub(crate) mod conflicts;
 pub(super) mod surplus;
 
 use std::mem::{Discriminant, discriminant};

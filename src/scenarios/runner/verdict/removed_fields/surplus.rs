@@ -57,6 +57,8 @@ pub(super) struct SurplusFields {
     pub(super) fields: Vec<Field>,
     /// The object after the apply.
     merged: Value,
+    /// The manifest as it was written.
+    written: Value,
 }
 
 /// One value in the object after the apply, in the manifest, and in the manifest with the API server's defaults.
@@ -93,7 +95,12 @@ impl SurplusFields {
                 && (!COMPLETED_KINDS.contains(&kind)
                     || field.pointer.starts_with("/metadata/labels/"))
         });
-        (!fields.is_empty()).then(|| SurplusFields { id: (kind, dumped.key()), fields, merged })
+        (!fields.is_empty()).then(|| SurplusFields {
+            id: (kind, dumped.key()),
+            fields,
+            merged,
+            written,
+        })
     }
 
     /// Makes the dumped object look as if the last apply had set all its fields, so that the next one removes those
@@ -103,15 +110,28 @@ impl SurplusFields {
         set_last_applied(dumped, &state);
     }
 
-    /// Makes an apply of the manifest keep the fields whose index `is_kept` selects. An apply sends the content of the
-    /// annotation.
-    pub(super) fn keep_fields(&self, manifest: &mut Object, is_kept: &dyn Fn(usize) -> bool) {
+    /// Makes the dumped object look as if the last apply had set these fields, so that the next one removes them.
+    pub(super) fn claim_fields(&self, dumped: &mut Object, indexes: &[usize]) {
+        let pointers: Vec<&str> =
+            indexes.iter().map(|index| &*self.fields[*index].pointer).collect();
+        set_last_applied(dumped, &with_fields(&self.written, &self.merged, &pointers));
+    }
+
+    /// The object after an apply that keeps the fields whose index `is_kept` selects.
+    pub(super) fn applied(&self, is_kept: &dyn Fn(usize) -> bool) -> Value {
         let mut json = self.merged.clone();
         for (index, field) in self.fields.iter().enumerate().rev() {
             if !is_kept(index) {
                 remove(&mut json, &field.pointer);
             }
         }
+        json
+    }
+
+    /// Makes an apply of the manifest keep the fields whose index `is_kept` selects. An apply sends the content of the
+    /// annotation.
+    pub(super) fn keep_fields(&self, manifest: &mut Object, is_kept: &dyn Fn(usize) -> bool) {
+        let mut json = self.applied(is_kept);
         let has_template = manifest.template().is_some();
         if has_template && self.fields.iter().any(|field| field.pointer.starts_with(TEMPLATE)) {
             json["spec"]["template"]["metadata"]["annotations"][ROLLOUT_ANNOTATION] = "true".into();
@@ -157,6 +177,35 @@ fn remove(json: &mut Value, pointer: &str) -> Option<Value> {
         return Some(items.remove(index));
     }
     parent.as_object_mut()?.remove(&key.replace("~1", "/").replace("~0", "~"))
+}
+
+/// A part of a manifest, with the values that `merged` has at these pointers.
+fn with_fields(written: &Value, merged: &Value, pointers: &[&str]) -> Value {
+    if pointers.contains(&"") {
+        return merged.clone();
+    }
+    let below = |key: &str| -> Vec<&str> {
+        let prefix = format!("/{}", escape(key));
+        let rests = pointers.iter().filter_map(|pointer| pointer.strip_prefix(&prefix));
+        rests.filter(|rest| rest.is_empty() || rest.starts_with('/')).collect()
+    };
+    if let Some(items) = merged.as_array() {
+        let claimed = items.iter().enumerate().filter_map(|(index, item)| {
+            let pointers = below(&index.to_string());
+            let part = written.as_array().into_iter().flatten().find(|part| contains(item, part));
+            (!pointers.is_empty())
+                .then(|| with_fields(part.unwrap_or(&Value::Null), item, &pointers))
+        });
+        return claimed.collect();
+    }
+    let mut json = written.as_object().cloned().unwrap_or_default();
+    for (key, value) in merged.as_object().into_iter().flatten() {
+        let pointers = below(key);
+        if !pointers.is_empty() {
+            json.insert(key.clone(), with_fields(&written[key], value, &pointers));
+        }
+    }
+    json.into()
 }
 
 fn is_empty(value: &Value) -> bool {
