@@ -181,11 +181,11 @@ fn a_renamed_folder_is_recognized_and_a_misplaced_file_is_not_a_zero() {
     write_class(files, &dir);
     assert_eq!(
         results("class", &dir).join(", "),
-        "a passed, b passed, c passed, d not-graded, e not-graded, f failed, g failed"
+        "a passed, b passed, c passed, d not-graded, e not-graded, f failed, g not-graded"
     );
     let rows = students("class", &dir);
     assert_eq!(rows[5]["folder"], "class/f/b");
-    assert!(rows[6]["remarks"].to_string().contains("were not graded: class/g/b/"), "{rows:?}");
+    assert!(rows[6]["remarks"].to_string().contains("but the copy class/g/b/"), "{rows:?}");
 }
 
 #[test]
@@ -388,9 +388,9 @@ fn work_in_the_plain_folder_counts_and_a_comment_is_no_work() {
         files.push(entry(&format!("{name}/alistirmalar/{}", work.path), text));
     }
     write_class(files, &dir);
-    assert_eq!(results("class", &dir)[..3], ["a failed", "b passed", "c not-graded"]);
+    assert_eq!(results("class", &dir)[..3], ["a not-graded", "b passed", "c not-graded"]);
     let rows = students("class", &dir);
-    assert!(rows[0]["remarks"].to_string().contains("were not graded: class/a/1/"), "{rows:?}");
+    assert!(rows[0]["remarks"].to_string().contains("but the copy class/a/1/"), "{rows:?}");
     assert_eq!(rows[3]["folder"], "class/d");
 }
 

@@ -39,7 +39,7 @@ fn student_ci_and_teacher_follow_the_same_links() {
     write_file(&class, &format!("ben/{folder}/second.ron"), &answer(true));
     write_file(&class, "can/mine.ron", &answer(true));
     for (name, link, target, result) in [
-        ("ben", answer_path(), format!("ben/{folder}/second.ron"), "passed"),
+        ("ben", answer_path(), format!("ben/{folder}/second.ron"), "not-graded"),
         ("can", answer_path(), "can/mine.ron".to_owned(), "not-graded"),
         ("ece", answer_path(), format!("ada/{}", answer_path()), "not-graded"),
         ("gul", folder.clone(), format!("ada/{folder}"), "not-graded"),
@@ -88,7 +88,16 @@ fn a_hand_in_neither_takes_progress_nor_gives_any() {
     assert!(!ada.join(answer_path()).with_file_name(".solution-shown").exists());
     assert_eq!(read(&data, "prova/ilerleme.ron"), before);
 
+    for (name, folder) in [("ben", "Alistirmalar/"), ("can", ""), ("ece", "odev/alistirmalar/")] {
+        let student = dir.join(name);
+        write_file(&student, &format!("{folder}{EXERCISE}/answer.ron"), &answer(true));
+        run_as(&data, "learn 01-b --once", &student);
+        assert!(!student.join(answer_path()).with_file_name(".solution-shown").exists(), "{name}");
+    }
+
+    // A folder above one of the user's own workspaces is new too.
     let new = dir.join("new");
+    run_as(&data, "learn 01-b --once", &new.join("course"));
     run_as(&data, "learn 01-b --once", &new);
     assert!(new.join(answer_path()).with_file_name(".solution-shown").exists());
     run_as(&data, "learn 02-a --skip", &new);
@@ -122,8 +131,12 @@ fn a_folder_beside_the_exercises_is_not_graded_by_the_surrounding_workspace() {
         ("practice-config-1-13".to_owned(), "passed"),
         ("class/ben".to_owned(), "missing"),
         (format!("{EXERCISE}-ben"), "missing"),
+        ("ben".to_owned(), "missing"),
+        ("01-b-ben".to_owned(), "missing"),
+        ("23-a-own".to_owned(), "passed"),
     ] {
         let current = dir.join("alistirmalar").join(&folder);
+        write_file(&current, "revision.txt", "1234\n");
         let printed = run_as(&dir.join("data"), "learn 01-b --once --json", &current).1;
         assert!(printed.contains(&format!(r#""result":"{result}""#)), "{folder}: {printed}");
     }
@@ -135,6 +148,7 @@ fn an_exercise_of_another_course_is_reported_as_not_graded() {
     let ada = dir.join("class/ada");
     write_file(&ada, &answer_path(), &answer(true));
     write_file(&dir, &format!("class/ben/{}", answer_path()), &answer(true));
+    write_file(&ada, "alistirmalar/2024-1-notlar/n.yaml", "kind: Pod\n");
     for name in ["23-a-own", "23-a-own-old", "backup", "practice-config-1-13", "exam-config-1-13"] {
         write_file(&ada, &format!("alistirmalar/{name}/revision.txt"), "1234\n");
         write_file(&ada, &format!("alistirmalar/{name}/web.yaml"), "kind: Pod\n");
@@ -172,7 +186,7 @@ fn a_later_copy_that_passes_leaves_a_failing_answer_to_the_teacher() {
     let (rows, printed) = grade("grade class", &dir);
     assert_eq!(rows, ["ada not-graded", "ben failed", "can failed", "ece passed"]);
     let both = format!(
-        "ada/alistirmalar/{EXERCISE} does not pass, but the later copy class/ada/alistirmalar 2/"
+        "ada/alistirmalar/{EXERCISE} does not pass, but the copy class/ada/alistirmalar 2/"
     );
     assert!(printed.contains(&both), "{printed}");
 }

@@ -121,16 +121,16 @@ crate::texts! {
             en: "add --run-programs to run the student's program",
         },
         OutsideLink {
-            tr: "klasörün dışını gösterebilecek bir bağlantı var; izlenmedi. Bağlantının yerine dosyanın kendisini koyun",
-            en: "a link may lead out of the folder, and was not followed; put the file itself in its place",
+            tr: "bir bağlantı var; izlenmedi. Bağlantının yerine dosyanın kendisini koyun",
+            en: "a link was not followed; put the file itself in its place",
         },
         UnknownExercise {
             tr: "bu alıştırma tanınmadığı için notlandırılmadı; kendi kursunuzdaysa kursun klasörünü `--course` ile verin",
             en: "not graded, because this exercise is unknown; if it is from your own course, give the course's folder with `--course`",
         },
         LaterCopyPasses {
-            tr: "{graded} geçmiyor, ancak daha sonra kaydedilen {later} kopyası geçiyor; hangisinin sayılacağına karar verin, ötekini kaldırıp yeniden notlandırın",
-            en: "{graded} does not pass, but the later copy {later} does; decide which one counts, remove the other, and grade again",
+            tr: "{graded} geçmiyor, ancak daha yeni olabilecek {later} kopyası geçiyor; hangisinin sayılacağına karar verin, ötekini kaldırıp yeniden notlandırın",
+            en: "{graded} does not pass, but the copy {later}, which may be later, does; decide which one counts, remove the other, and grade again",
         },
         HtmlHelp { tr: "notları ve her onarımın değerlendirmesini tek bir HTML dosyasına da yazar", en: "Also write the marks and a review of each repair to one HTML file" },
         ReportTitle { tr: "Sınıf raporu", en: "Class report" },

@@ -63,8 +63,17 @@ fn is_exercise(folder: &Path) -> bool {
     if exercise_ids().iter().any(|id| id.eq_ignore_ascii_case(&name)) {
         return true;
     }
-    Request::from_id(&name).is_some()
-        || may_be_of_another_course(&name) && folder.join(FINGERPRINT_FILE).is_file()
+    if Request::from_id(&name).is_some() {
+        return true;
+    }
+    // An exercise of a course that is not loaded. A student's renamed folder has a revision too.
+    let has_known_number = exercise_ids().iter().any(|id| id.get(..5) == name.get(..5));
+    has_form_of_id(&name) && !has_known_number && folder.join(FINGERPRINT_FILE).is_file()
+}
+
+/// Whether a name has a chapter of two digits, a letter and a title, such as `23-a-bolge-kaybi`.
+pub(crate) fn has_form_of_id(name: &str) -> bool {
+    matches!(name.as_bytes(), [b'0'..=b'9', b'0'..=b'9', b'-', b'a'..=b'z', b'-', _, ..])
 }
 
 /// Whether a folder's name could be the ID of an exercise of a course that is not loaded. A renamed copy of a

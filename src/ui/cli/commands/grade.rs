@@ -5,7 +5,7 @@ mod class_folder;
 mod copied_journals;
 mod exam_files;
 mod exams;
-pub(super) mod exercise_folders;
+mod exercise_folders;
 mod exercises;
 mod grading_process;
 mod html_report;

@@ -17,7 +17,6 @@ use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::exam::class_list::{STUDENT_COLUMNS, folded_words, split_rows};
-use super::grade::exercise_folders::has_form_of_id;
 use super::grade::table::escape_csv_cell;
 use crate::cli::clap_command_tree::{flag, option};
 use crate::cli::exit_codes::CliExit;
@@ -27,6 +26,7 @@ use crate::cli::output::{atomic_write, set_aside};
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::string_value;
+use crate::cli::workspace_root::has_form_of_id;
 
 /// The last heading of the exercises' table for a spreadsheet. A table of an earlier release lacks this column, so a
 /// plain `remarks` there is a column that the teacher has added.

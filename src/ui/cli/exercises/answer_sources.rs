@@ -81,11 +81,8 @@ impl AnswerSources {
             if !path.is_symlink() {
                 continue;
             }
-            let is_followed = if end < self.folder.len() {
-                path.canonicalize().is_ok_and(|target| target.starts_with(&workspace))
-            } else {
-                is_link_to_sibling_file(path)
-            };
+            let is_followed = end < self.folder.len()
+                && path.canonicalize().is_ok_and(|target| target.starts_with(&workspace));
             if !is_followed {
                 return true;
             }
@@ -110,12 +107,6 @@ impl Sources for AnswerSources {
     fn has_invalid_bytes(&self, name: &str) -> bool {
         self.disk.has_invalid_bytes(name)
     }
-}
-
-/// Whether a link leads to a file in the same folder. Any other file may be a classmate's, or not be handed in.
-pub(crate) fn is_link_to_sibling_file(link: &Path) -> bool {
-    let folder = link.parent().and_then(|folder| folder.canonicalize().ok());
-    link.canonicalize().is_ok_and(|target| target.is_file() && target.parent() == folder.as_deref())
 }
 
 pub(crate) fn is_hidden(path: &str) -> bool {

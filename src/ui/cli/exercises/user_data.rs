@@ -11,9 +11,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
+use crate::course::exercise_revision::FINGERPRINT_FILE;
 use crate::course::learner_progress::{LearnerProgress, parse};
 use crate::course::progress_recovery::recover_progress;
-use crate::ui_texts::Lang;
+use crate::ui_texts::{Lang, fold_case_and_diacritics};
 
 use crate::cli::environment::{data_dir, env_var};
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
@@ -21,7 +22,7 @@ use crate::cli::output::atomic_write;
 use crate::cli::output::newer_format_files::check_progress_version;
 use crate::cli::output::set_aside::rename_unique;
 use crate::cli::read_text_file;
-use crate::cli::workspace_root::locate;
+use crate::cli::workspace_root::{has_form_of_id, locate};
 
 const PROGRESS_FILE: &str = "ilerleme.ron";
 const LANGUAGE_FILE: &str = "dil";
@@ -38,12 +39,14 @@ pub(crate) fn user_copy_path(name: &str) -> Option<PathBuf> {
 /// work that this user did not begin.
 pub(crate) fn shared_copy_path(name: &str) -> Option<PathBuf> {
     let path = user_copy_path(name)?;
-    if !holds_work() {
-        return Some(path);
-    }
-    let id = workspace_id()?;
-    let begun = read_text_file::read(user_copy_path(WORKSPACES_FILE)?).ok()?;
-    begun.lines().any(|line| line == id).then_some(path)
+    (!holds_work() || is_begun(Path::new(&locate(WORKSPACE_DIR)))).then_some(path)
+}
+
+/// Whether this user created this `alistirmalar`.
+fn is_begun(exercises: &Path) -> bool {
+    let begun = user_copy_path(WORKSPACES_FILE).and_then(|path| read_text_file::read(path).ok());
+    let Some(id) = workspace_id(exercises) else { return false };
+    begun.is_some_and(|begun| begun.lines().any(|line| line == id))
 }
 
 /// Runs `write`. If that puts the first exercise into the folder, records the workspace as this user's.
@@ -51,7 +54,7 @@ pub(crate) fn begin_workspace<T>(write: impl FnOnce() -> T) -> T {
     let is_new = !holds_work();
     let result = write();
     if is_new
-        && let Some(id) = workspace_id()
+        && let Some(id) = workspace_id(Path::new(&locate(WORKSPACE_DIR)))
         && let Some(path) = user_copy_path(WORKSPACES_FILE)
     {
         let append = |begun: Option<String>| format!("{}{id}\n", begun.unwrap_or_default());
@@ -60,20 +63,29 @@ pub(crate) fn begin_workspace<T>(write: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Whether the workspace has exercises or an exam file.
+/// Whether the workspace has exercises or an exam file, in one of the shapes in which students hand them in.
 fn holds_work() -> bool {
     let mut entries = std::fs::read_dir(locate(".")).into_iter().flatten().flatten();
-    Path::new(&locate(WORKSPACE_DIR)).exists()
-        || entries.any(|entry| {
-            let name = entry.file_name().to_string_lossy().into_owned();
-            name.starts_with("exam-") && entry.path().extension().is_some_and(|end| end == "json")
-        })
+    Path::new(&locate(WORKSPACE_DIR)).exists() || entries.any(|entry| is_work(&entry.path()))
+}
+
+fn is_work(path: &Path) -> bool {
+    let name = fold_case_and_diacritics(&path.file_name().unwrap_or_default().to_string_lossy());
+    if name.starts_with("exam-") && path.extension().is_some_and(|end| end == "json") {
+        return true;
+    }
+    if has_form_of_id(&name) && path.is_dir() || path.join(FINGERPRINT_FILE).is_file() {
+        return true;
+    }
+    // One of the user's own workspaces in a subfolder is no hand-in.
+    let nested = path.join(WORKSPACE_DIR);
+    if nested.is_dir() { !is_begun(&nested) } else { name.starts_with(WORKSPACE_DIR) }
 }
 
 /// The creation time of `alistirmalar`, or its path on a file system without such times. The time survives a move,
 /// and differs for a hand-in that is unpacked in the same place. A marker file would be copied with the folder.
-fn workspace_id() -> Option<String> {
-    let folder = Path::new(&locate(WORKSPACE_DIR)).canonicalize().ok()?;
+fn workspace_id(exercises: &Path) -> Option<String> {
+    let folder = exercises.canonicalize().ok()?;
     let created = folder.metadata().and_then(|metadata| metadata.created()).ok();
     Some(match created.and_then(|time| time.duration_since(std::time::UNIX_EPOCH).ok()) {
         Some(time) if !time.is_zero() => time.as_nanos().to_string(),

@@ -18,7 +18,7 @@ use crate::ui_texts::Lang;
 use super::archive::create_temporary_folder;
 use super::submissions::{Content, Submissions, file_name, has_extension, parent};
 use crate::cli::output::temporary_dirs::uninterrupted;
-use crate::cli::workspace_root::may_be_of_another_course;
+use crate::cli::workspace_root::{has_form_of_id, may_be_of_another_course};
 
 const PROGRAM_FILE: &str = "src/main.rs";
 
@@ -94,14 +94,6 @@ fn is_unknown_exercise(submissions: &Submissions, folder: &str, ids: &[&str]) ->
         return is_in_workspace && has_revision && !is_incident;
     }
     has_revision || is_in_workspace && ids.iter().all(|id| short_id(id) != short_id(name))
-}
-
-/// Whether a name has a chapter, a letter and a title, such as `23-a-bolge-kaybi`.
-pub(crate) fn has_form_of_id(name: &str) -> bool {
-    let mut parts = name.splitn(3, '-');
-    parts.next().is_some_and(|chapter| chapter.parse::<u32>().is_ok())
-        && parts.next().is_some_and(|part| part.len() == 1)
-        && parts.next().is_some()
 }
 
 /// Tells which exercise a renamed folder holds: by the files that Prova wrote into it, or else by a name such

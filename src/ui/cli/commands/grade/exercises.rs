@@ -187,12 +187,12 @@ impl StudentGrader<'_> {
         grade
     }
 
-    /// A copy that passes and is later than the first one, which counts. Only the teacher can tell whether it
+    /// A copy that passes and may be later than the first one, which counts. Only the teacher can tell whether it
     /// is the student's answer.
     fn find_later_pass<'c>(&self, copies: &[&'c str], exercise: &Exercise) -> Option<&'c str> {
         let (graded, others) = copies.split_first()?;
         others.iter().copied().find(|other| {
-            self.saved_time(other, exercise).is_later_than(self.saved_time(graded, exercise))
+            !self.saved_time(graded, exercise).is_later_than(self.saved_time(other, exercise))
                 && self.grade_folder(other, exercise)["result"] == "passed"
         })
     }

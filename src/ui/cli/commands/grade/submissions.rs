@@ -17,9 +17,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::archive::Unpacker;
 use super::saved_time::SavedTime;
 use crate::cli::commands::table_file::{Graded, is_former_output};
-use crate::cli::exercises::answer_sources::{
-    MAX_FILE_BYTES, MAX_JOURNAL_BYTES, is_ignored, is_link_to_sibling_file,
-};
+use crate::cli::exercises::answer_sources::{MAX_FILE_BYTES, MAX_JOURNAL_BYTES, is_ignored};
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::windows_support::display_path;
@@ -173,7 +171,7 @@ impl FolderListing<'_> {
         Ok(())
     }
 
-    /// Whether a link stays in its student's folder, and a link to a file in its own folder. Exam files need no
+    /// Whether a link leads to a folder within its student's folder. Exam files need no
     /// folder for each student, so none of their links is followed.
     fn may_follow(&self, link: &Path, path: &str) -> bool {
         let student = self.root.join(path.split('/').next().unwrap_or(path));
@@ -183,7 +181,7 @@ impl FolderListing<'_> {
         self.graded == Graded::Exercises
             && student.is_dir()
             && target.starts_with(student)
-            && (target.is_dir() || is_link_to_sibling_file(link))
+            && target.is_dir()
     }
 }
 
