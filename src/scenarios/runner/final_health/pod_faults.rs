@@ -176,7 +176,7 @@ pub fn job_obstacle(run: &Run, pod: &Pod) -> Option<JobObstacle> {
 }
 
 /// The Service that a container last failed to reach.
-pub(super) fn awaited_service<'r>(run: &'r Run, pod: &Pod, name: &Str) -> Option<&'r ObjectKey> {
+pub(crate) fn awaited_service<'r>(run: &'r Run, pod: &Pod, name: &Str) -> Option<&'r ObjectKey> {
     let key = pod.metadata.key();
     let awaited = run.seen()?.facts.iter().filter_map(|(_, fact)| {
         let FactKind::Noted(Note::Waits { pod, container, service, .. }) = &fact.what else {

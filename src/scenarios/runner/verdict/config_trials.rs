@@ -15,8 +15,9 @@ use crate::api::omitted_values::{
     OMITTED_BASE64, OMITTED_VALUE, PLACEHOLDER_ANNOTATION, is_content_omitted, omitted_sources,
 };
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
-use crate::final_health::dump_baseline::{dumped, is_serving};
+use crate::final_health::dump_baseline::{dump_omits, dumped, is_serving};
 use crate::final_health::past_failures::{PastFailure, StartFailure};
+use crate::final_health::pod_faults::awaited_service;
 use crate::final_health::{UnhealthyReason, root_owner};
 use crate::images::crash::CrashReason;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
@@ -67,6 +68,8 @@ struct Exit {
     line: String,
     /// Why the program refuses to start, if the catalogue knows that.
     reason: Option<CrashReason>,
+    /// Whether it failed to reach a Service that may exist outside the dump. Such an exit proves nothing.
+    is_excused: bool,
 }
 
 /// A copy of the run in which pods were replaced.
@@ -106,6 +109,7 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
         let is_credible = |status| {
             (status == VerdictStatus::Failed || has_changed)
                 && !trial.may_lack_variable(workload, subject)
+                && (trial.exits(workload).next().is_some() || !trial.has_excused_exit(workload))
         };
         let mut new = Vec::new();
         let failure = trial.failure(workload);
@@ -313,8 +317,13 @@ impl Trial {
         others.collect()
     }
 
+    /// The exits that are not excused.
     fn exits(&self, workload: &ObjectId) -> impl Iterator<Item = &Exit> {
-        self.exits.get(workload).into_iter().flatten()
+        self.exits.get(workload).into_iter().flatten().filter(|exit| !exit.is_excused)
+    }
+
+    fn has_excused_exit(&self, workload: &ObjectId) -> bool {
+        self.exits.get(workload).into_iter().flatten().any(|exit| exit.is_excused)
     }
 
     /// Whether a script took a variable for unset, although an `envFrom` source that the dump omits may define it.
@@ -332,6 +341,22 @@ impl Trial {
         has_guessed
             && containers.any(|(container, _)| !omitted_sources(container, &find).is_empty())
     }
+}
+
+/// Whether a Service is missing, but the dump would not show it anyway: it has no Services, or nothing of a namespace
+/// that may exist.
+fn may_be_outside_dump(run: &Run, service: &ObjectKey) -> bool {
+    if run.seen().is_some_and(|seen| seen.model.get(Kind::Service, service).is_some()) {
+        return false;
+    }
+    let mut objects = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+    let is_covered = objects.any(|object| {
+        matches!(object.kind(), Kind::Pod | Kind::Service)
+            && object.meta().namespace == service.namespace
+    });
+    let namespace = (Kind::Namespace, ObjectKey::new("", service.namespace.clone()));
+    let may_exist = dump_omits(run, Kind::Namespace) || dumped(run, &namespace).is_some();
+    dump_omits(run, Kind::Service) || may_exist && !is_covered
 }
 
 /// The containers of a workload's new pods that have failed or restarted.
@@ -361,6 +386,8 @@ fn find_exits(trial: &Run, original: &Run, workload: &ObjectId) -> Vec<Exit> {
                 container: status.name.clone(),
                 line,
                 reason: last.crash.map(|crash| crash.reason.clone()),
+                is_excused: awaited_service(trial, pod, &status.name)
+                    .is_some_and(|service| may_be_outside_dump(trial, service)),
             });
         }
     }
