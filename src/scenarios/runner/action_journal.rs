@@ -135,6 +135,10 @@ impl UserActions {
         drop(recent);
         // The requests of a loop share their memory.
         let (action, occurrence) = match previous {
+            // A file never merges a step that shares its time with another, so a new series begins after it.
+            Some((skipped, previous)) if self.shares_time(self.len() - 1 - skipped, at) => {
+                (previous.action.clone(), 1)
+            }
             Some((_, previous)) => (previous.action.clone(), previous.occurrence + 1),
             None => (action, 1),
         };
@@ -149,6 +153,13 @@ impl UserActions {
         self.size.add(&action.action, skipped, at == self.latest_time);
         self.latest_time = self.latest_time.max(at);
         self.list.push(TimedAction { at, action, occurrence });
+    }
+
+    /// Whether the action at `index` has the time of a neighbor, if the next action is added at `next`.
+    fn shares_time(&self, index: usize, next: SimTime) -> bool {
+        let time_of = |index: usize| self.list.get(index).map_or(next, |entry| entry.at);
+        let at = time_of(index);
+        time_of(index + 1) == at || index.checked_sub(1).map(time_of) == Some(at)
     }
 
     /// The actions that take effect at `at` or before.
