@@ -74,6 +74,7 @@ fn an_answer_with_invalid_bytes_passes_or_is_not_graded() {
         (b"// \xf6dev\n", asset("start.ron"), "not-graded"),
         (b"// \xf6dev\n", "(", "not-graded"),
         (b"(\0\n\0", "", "not-graded"),
+        (b"\0\x01\x02", "", "invalid"),
         ("// \u{fffd}dev\n".as_bytes(), asset("start.ron"), "failed"),
     ] {
         std::fs::write(dir.join(&file), [comment, answer.as_bytes()].concat()).unwrap();
@@ -85,7 +86,10 @@ fn an_answer_with_invalid_bytes_passes_or_is_not_graded() {
         assert!(table.contains(&format!(",1,{result},")), "{table}");
         let (_, shown) = run_prova("learn 05-b --once --lang en", &[], &dir.join("ada"));
         for output in [printed, table, shown] {
-            assert_eq!(output.contains("UTF-8"), result != "failed", "{output}");
+            // Only some outputs show the advice of the error P0009.
+            if result != "invalid" {
+                assert_eq!(output.contains("UTF-8"), result != "failed", "{output}");
+            }
         }
     }
 }

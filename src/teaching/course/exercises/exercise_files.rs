@@ -158,6 +158,10 @@ impl Exercise {
         let mut warnings = Vec::new();
         for name in files {
             let Ok(text) = disk.read(name) else { continue };
+            // A file of control characters alone is no answer in any encoding.
+            if text.chars().all(char::is_control) {
+                continue;
+            }
             if let Some(line) = unreadable_line(&text, false) {
                 let args = [("line", line.to_string())];
                 warnings
