@@ -49,6 +49,8 @@ fn only_the_owner_can_read_the_recordings_and_job_files_of_a_dump() {
     use std::os::unix::fs::PermissionsExt as _;
     let dir = folder("dump-private-files");
     write_dump(&dir, &CHANGE.replace("redis:99", "redis:7.2"));
+    // A job of an earlier build would be refused.
+    let _ = std::fs::remove_dir_all(dir.join("job"));
     // A replaced file does not keep its permissions.
     std::fs::write(dir.join("trace.jsonl"), "").unwrap();
     assert_call(&dir, "run dump.yaml -q --until 10s --record run.jsonl --trace trace.jsonl", 0, "");
