@@ -47,6 +47,15 @@ fn crash_of_the_scheduler_becomes_a_cause_once_a_node_would_take_the_pod() {
 }
 
 #[test]
+fn shutdown_is_not_later_than_the_problem_that_it_began() {
+    let fields = r#"until: "3m", cluster: (settings: {"kubelet.shutdownGracePeriod": "30s"})"#;
+    let scenario = web("shutdown", fields).step(30, r#"shut_down(node: "n1")"#);
+    let args = ["explain", "node/n1"];
+    assert_eq!(scenario.blamed(&args), [30]);
+    assert!(!scenario.text(&args).contains("came after the problem"));
+}
+
+#[test]
 fn second_fault_is_named_with_the_one_that_began_the_problem() {
     let node = web("second-fault", r#"until: "2m""#)
         .step(20, r#"partition([node("n1")], [control_plane(1)])"#)

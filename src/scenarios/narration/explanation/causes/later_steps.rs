@@ -12,6 +12,8 @@ impl CauseSearch {
     pub(super) fn later_steps(&self, index: usize, attribution: &Attribution) -> Vec<usize> {
         let (problem, run) = (&self.problems[index], self.replays.original());
         let mut later = recorded::steps(run, &problem.later, &self.steps).unwrap_or_default();
+        // A step may act again later, as a shutdown does when it turns the machine off.
+        later.retain(|step| self.is_later(index, *step));
         if attribution.steps().iter().all(|step| self.is_later(index, *step)) {
             later.extend(attribution.steps());
         }
