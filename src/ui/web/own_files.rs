@@ -13,7 +13,7 @@ use crate::host::BrowserHost;
 use crate::protocol::PageCommand;
 use crate::sessions::STORED_BYTES_MAX;
 use crate::texts::WebMessage;
-use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX};
+use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX, stored_path};
 
 /// The files that the prompt has written by name, with `None` for a deleted one.
 pub(crate) type PromptFiles = BTreeMap<String, Option<Arc<Vec<u8>>>>;
@@ -26,7 +26,7 @@ impl BrowserHost {
             // The editor's own manifest is stored already.
             Ok(text) if self.store.text(name) == Some(&text) => {}
             Ok(text) => {
-                self.store.replace_and_keep(&format!("{DASHBOARD_FOLDER}{name}"), &text);
+                self.store.replace_and_keep(&stored_path(DASHBOARD_FOLDER, name), &text);
                 self.update_prompt_copy(name);
             }
             Err(reason) => self.warn_of_unstored_file(name, reason),
@@ -62,7 +62,7 @@ impl BrowserHost {
 
     /// Gives the shell the stored text of a file that it has written itself, and so no longer reads.
     pub(crate) fn update_prompt_copy(&mut self, name: &str) {
-        if let Some(text) = self.store.text(&format!("{DASHBOARD_FOLDER}{name}"))
+        if let Some(text) = self.store.text(&stored_path(DASHBOARD_FOLDER, name))
             && self.prompt_files.contains_key(name)
             && let Some(shell) = self.app.started_shell_mut()
         {
@@ -78,7 +78,7 @@ impl BrowserHost {
             if before.get(&name) == Some(&bytes) || name.starts_with(WORKSPACE_DIR) {
                 continue;
             }
-            let path = format!("{DASHBOARD_FOLDER}{name}");
+            let path = stored_path(DASHBOARD_FOLDER, &name);
             let Some(bytes) = bytes else {
                 self.store.remove(&path);
                 continue;

@@ -13,7 +13,7 @@ use prova_ui_texts::Key as _;
 use crate::history::HISTORY_FILE;
 use crate::host::BrowserHost;
 use crate::texts::WebMessage;
-use crate::workspace::DASHBOARD_FOLDER;
+use crate::workspace::{DASHBOARD_FOLDER, user_file_name};
 
 /// If `text` is exercise or lesson progress, returns the name of its storage file.
 pub(crate) fn progress_file_for(text: &str) -> Option<&'static str> {
@@ -113,7 +113,7 @@ impl BrowserHost {
                 }
                 self.grader.on_file_changed(name, &mut self.app, &self.store, false);
                 self.follow_session(name);
-                if let Some(short) = name.strip_prefix(DASHBOARD_FOLDER) {
+                if let Some(short) = user_file_name(DASHBOARD_FOLDER, name) {
                     self.update_prompt_copy(short);
                 }
             }

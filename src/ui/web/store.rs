@@ -11,7 +11,7 @@ use prova_dashboard::hosting::FileStore;
 use prova_scenario::source::{ReadError, Sources};
 use prova_scenario::text_encoding::{decode, without_mark};
 
-use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX, kept_version_of};
+use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX, kept_version_of, user_file_name};
 
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {
@@ -46,8 +46,8 @@ impl BrowserStore {
     }
 
     fn update_dropped(&mut self, name: &str) {
-        let Some(short) = name.strip_prefix(DASHBOARD_FOLDER) else { return };
-        if self.is_dashboard && kept_version_of(name).is_none() {
+        let Some(short) = user_file_name(DASHBOARD_FOLDER, name) else { return };
+        if self.is_dashboard {
             match self.files.get(name) {
                 Some(text) => self.dropped.insert(short.to_owned(), text.clone().into_bytes()),
                 None => self.dropped.remove(short),

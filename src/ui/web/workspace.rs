@@ -38,6 +38,25 @@ pub(crate) fn kept_version_of(name: &str) -> Option<&str> {
     [REPLACED_SUFFIX, IMPORTED_SUFFIX].iter().find_map(|suffix| unnumbered.strip_suffix(suffix))
 }
 
+/// Ends the stored name of a user's file that would otherwise be taken for a kept version.
+const NAME_ESCAPE: char = '~';
+
+fn needs_escape(name: &str) -> bool {
+    kept_version_of(name.trim_end_matches(NAME_ESCAPE)).is_some()
+}
+
+/// The workspace's name for a file that the user has called `name`.
+pub(crate) fn stored_path(folder: &str, name: &str) -> String {
+    let escape = if needs_escape(name) { NAME_ESCAPE.to_string() } else { String::new() };
+    format!("{folder}{name}{escape}")
+}
+
+/// The inverse of [`stored_path`]. `None` for a kept version, and for a file of another folder.
+pub(crate) fn user_file_name<'p>(folder: &str, path: &'p str) -> Option<&'p str> {
+    let name = path.strip_prefix(folder)?;
+    if needs_escape(name) { name.strip_suffix(NAME_ESCAPE) } else { Some(name) }
+}
+
 /// The ID of the course's exercise or the practice incident in whose folder a file is.
 pub(crate) fn exercise_of(name: &str) -> Option<&str> {
     let (id, _) = name.strip_prefix(WORKSPACE_DIR)?.strip_prefix('/')?.split_once('/')?;
@@ -70,7 +89,7 @@ impl BrowserStore {
             let chapter = list_name[CHAPTER_EDITS_PREFIX.len()..].trim_end_matches(".json");
             let Ok(edits) = serde_json::from_str::<Vec<ChapterEdit>>(&text) else { continue };
             for edit in edits.iter().rev() {
-                let path = files_folder(chapter) + &edit.name;
+                let path = stored_path(&files_folder(chapter), &edit.name);
                 if self.text(&path).is_none() {
                     self.store_file_only(&path, &edit.text);
                 } else if self.text(&path) != Some(&edit.text) {

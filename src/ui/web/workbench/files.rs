@@ -14,7 +14,7 @@ use crate::moments::unknown_name_message;
 use crate::sessions::STORED_BYTES_MAX;
 use crate::store::file_name;
 use crate::texts::WebMessage;
-use crate::workspace::{files_folder, kept_version_of};
+use crate::workspace::{files_folder, stored_path, user_file_name};
 
 /// A file of the editor. `book/theme/workbench-protocol.d.ts` describes its fields.
 #[derive(Serialize)]
@@ -58,8 +58,8 @@ impl Workbench {
             Source::Link(_) | Source::Exercise | Source::Nothing => Texts::new(),
         };
         for (path, text) in self.host.store.files_in(&folder) {
-            if kept_version_of(path).is_none() {
-                files.insert(path[folder.len()..].to_owned(), text.clone());
+            if let Some(name) = user_file_name(&folder, path) {
+                files.insert(name.to_owned(), text.clone());
             }
         }
         let Some(shell) = self.host.app.shell_mut() else { return };
@@ -73,7 +73,7 @@ impl Workbench {
         let before = std::mem::replace(&mut self.open.files, files.clone());
         let Some(folder) = self.scene_folder() else { return };
         for name in before.keys().chain(files.keys()) {
-            let (path, text) = (format!("{folder}{name}"), files.get(name));
+            let (path, text) = (stored_path(&folder, name), files.get(name));
             match text {
                 _ if before.get(name) == text => {}
                 Some(text) if self.given_text(name) != Some(text) => {
@@ -141,7 +141,7 @@ impl Workbench {
     pub(super) fn files_view(&self) -> Value {
         let (store, folder) = (&self.host.store, self.folder().unwrap_or_default());
         let view = |name: &str, label: &str, text: &str, readonly: bool| {
-            let path = format!("{folder}{label}");
+            let path = stored_path(&folder, label);
             let given = store.user_text(&path).is_none();
             let original = self.given_text(name).filter(|original| *original != text);
             json!(FileView { name, label, path, text, readonly, given, original })

@@ -60,6 +60,14 @@ fn files_outside_the_working_folder_survive_a_reload() {
 }
 
 #[test]
+fn a_file_that_is_named_like_a_kept_version_survives_a_reload() {
+    let mut bench = Bench::open(first_pod("1/a"));
+    bench.run("echo one > a.eski; echo two > a.eski~; echo three > a.gelen-2");
+    let line = "echo $(cat a.eski)-$(cat a.eski~)-$(cat a.gelen-2)";
+    assert_has(&bench.reload(first_pod("1/a")).run(line), "one-two-three");
+}
+
+#[test]
 fn experiments_on_an_exercise_last_until_its_next_check() {
     let list = "kubectl get configmaps -o name";
     let mut bench = Bench::open(exercise("01-a"));
