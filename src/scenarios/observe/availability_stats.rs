@@ -321,7 +321,7 @@ impl Metrics {
         self.won.iter().filter(move |won| won.group == group && window.contains(&won.at))
     }
 
-    /// The winner of a group's latest election. While the group has a leader, this is it.
+    /// The winner of a group's latest election. It is the current leader, if the group has one.
     pub fn last_winner(&self, group: ElectionGroup) -> Option<Slot> {
         Some(self.won.iter().rev().find(|won| won.group == group)?.winner)
     }

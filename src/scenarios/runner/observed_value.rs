@@ -44,9 +44,9 @@ pub enum ObservedValue {
     Events(u64),
     /// The elections that were won in a window.
     Elections {
-        /// Their number.
+        /// The number of elections.
         count: u64,
-        /// The winner of the last one.
+        /// The winner of the last election.
         last_winner: Option<Str>,
     },
     /// The name of the leader, if there is one.

@@ -37,7 +37,7 @@ impl LostPacket {
         }
     }
 
-    /// Sets the sender's timer, unless it has given up.
+    /// Sets the retransmission timer, unless the sender has no retries left.
     #[cold]
     fn schedule(self, cx: &mut Cx<'_>) {
         let Some(timeout) = timeouts_ms(&self.message).get(self.losses - 1) else { return };

@@ -137,7 +137,7 @@ fn parse_json(text: &str) -> Option<Value> {
     serde_json::from_str(text).ok()
 }
 
-/// Reads a bound or the value of a bounded field. Every number is also a quantity.
+/// Parses `at_least`, `at_most` or the field that they bound as a quantity, such as `3` or `500m`.
 pub fn parse_amount(text: &str) -> Option<Quantity> {
     // Kubernetes reads a bare suffix, such as `m`, as zero.
     if !text.contains(|ch: char| ch.is_ascii_digit()) {
