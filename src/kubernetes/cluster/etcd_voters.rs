@@ -1,4 +1,4 @@
-//! The etcd members that count toward the quorum, for every sentence and picture about it.
+//! The etcd members that count toward the quorum. Narration and the dashboard share this count.
 
 use crate::etcd::Member;
 use crate::kernel::Slot;

@@ -4,8 +4,9 @@
 //! first scrape completes. The samples of an unresponsive node are served until the scrape that missed it
 //! times out.
 //!
-//! It also acts as the adapter for custom and external metrics (Prometheus adapter, KEDA), and serves the
-//! values that were last set from outside. A real adapter is another process, so these outlast a fault of the server.
+//! It also acts as the adapter for custom and external metrics (Prometheus adapter, KEDA), and
+//! serves the values that were last set from outside. A real adapter is a separate process, so
+//! these values stay available while the metrics server is down.
 //!
 //! Simplified: it has a fixed list of kubelets instead of watching Nodes, uses their averages instead of
 //! computing rates from counters, and responds to the controller manager directly instead of through the API

@@ -243,7 +243,8 @@ pub enum RuntimeReply {
     NodeUse(Arc<NodeStats>),
     /// containerd is down.
     Unavailable,
-    /// containerd hangs. It stands for the answers that the kubelet no longer gets.
+    /// containerd hangs. A real kubelet gets no such message, and notices only that its calls go
+    /// unanswered.
     Unresponsive,
     /// containerd is reachable again.
     Available,

@@ -2,7 +2,8 @@
 
 macro_rules! fault_kinds {
     ($($kind:ident $name:literal,)+) => {
-        /// What a step or an etcd member reported. Its `FaultDescription` in the scenario package has its sentence.
+        /// The kind of fault or change that a step or an etcd member reported. The text that users
+        /// see is in the scenario package's `FaultDescription`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum FaultKind {
             $(#[doc = concat!("`", $name, "` in traces.")] $kind,)+

@@ -117,7 +117,7 @@ pub enum FaultSubject {
     WholeNetwork,
     /// Every etcd member.
     AllMembers,
-    /// etcd members, with the amount of the fault or the reason for an exit.
+    /// etcd members, with a detail to display: the size of the fault or the reason for an exit.
     Detailed {
         members: Box<FaultSubject>,
         detail: Str,

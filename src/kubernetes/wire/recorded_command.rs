@@ -71,9 +71,9 @@ pub enum CommandVerb {
     Wait {
         is_for_deletion: bool,
     },
-    /// What etcdctl sends.
+    /// An etcdctl command, with its request.
     Etcd(Box<EtcdctlRequest>),
-    /// A verb that no rule distinguishes.
+    /// Any other verb. No verdict, guarantee or diagnosis needs to tell these apart.
     Other,
 }
 
@@ -114,7 +114,8 @@ impl CommandTarget {
         }
     }
 
-    /// The target of a manifest with a single object. Larger manifests are not listed, since they can hold a cluster.
+    /// The target of a manifest with a single object. Returns `None` for a larger manifest, because
+    /// it can hold the objects of a whole cluster.
     pub fn of_manifest(objects: &[Object]) -> Option<CommandTarget> {
         let [object] = objects else { return None };
         Some(CommandTarget::object(object.kind(), &object.key()))
@@ -158,7 +159,7 @@ impl RecordedCommand {
         }
     }
 
-    /// The text that the user knows the command by.
+    /// The text to display: the line that the user typed, or else what was sent.
     pub fn shown(&self) -> &Str {
         self.typed.as_ref().unwrap_or(&self.sent)
     }

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 
 use super::{FileError, Files, Volume, absolute_path, parent};
 
-/// Source: path_resolution(7).
+/// The maximum number of links that one path lookup follows. Source: path_resolution(7).
 const MAX_HOPS: usize = 40;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -18,7 +18,7 @@ pub struct Link {
 }
 
 impl Link {
-    /// The absolute target of this link, if it is at `path`.
+    /// The absolute path of the target. `path` is the location of the link itself.
     pub fn target_from(&self, path: &str) -> String {
         absolute_path(parent(path), &self.target)
     }
@@ -40,8 +40,8 @@ impl Files<'_> {
         self.follow_links(path, true)
     }
 
-    /// Like `resolve`, for a path that is read or written as a file. It is no directory then, so an uncertain link
-    /// to a file is followed too.
+    /// Like `resolve`, for a path that is read or written as a file. Such a path cannot be a
+    /// directory, so a link to a file is followed even if it is not [`Link::is_certain`].
     pub(crate) fn resolve_file<'p>(&self, path: &'p str) -> Cow<'p, str> {
         let path = self.resolve(path);
         if self.has_links()

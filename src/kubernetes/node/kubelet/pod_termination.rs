@@ -206,7 +206,9 @@ impl WorkerContext {
     }
 }
 
-/// Whether the `preStop` hook could not fail in release 0.3.0: a `tcpSocket`, or a request with a `host`.
+/// Whether the `preStop` hook is one that never failed in release 0.3.0: a `tcpSocket`, or a
+/// request with a `host`. The Event for its failure must not change generated pod names (see
+/// `wire::additions`).
 fn is_added_hook_failure(worker: &PodWorker, container: ContainerId) -> bool {
     let spec = worker.find_container_index(container).and_then(|index| index.of(&worker.pod.spec));
     let Some(hook) = spec.and_then(|spec| spec.pre_stop()) else { return false };

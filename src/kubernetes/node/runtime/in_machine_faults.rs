@@ -221,7 +221,8 @@ impl Runtime {
         self.reply(cx, self.config.call, status);
     }
 
-    /// Events from an outage are delivered when it ends.
+    /// Changes containerd's state. Once it answers again, the kubelet gets the notifications that
+    /// were queued during the outage.
     fn set_daemon_state(&mut self, cx: &mut Cx<'_>, state: DaemonState) {
         if self.daemon == state {
             return;

@@ -1,6 +1,7 @@
 //! Sends the packets of client requests and health checks, and sends a lost one again after Linux's timeouts.
 //!
-//! Each retransmission is a timer of the sender, so it meets the network as it is then, and a crash cancels it.
+//! Each retransmission is a timer of the sender. It is therefore subject to the network faults that
+//! are active when it fires, and a crash of the sender cancels it.
 //!
 //! Simplified: a request and its response are one packet each. A packet that a partition drops, or that reaches a
 //! dead machine, is not sent again. The timeouts do not grow with the round-trip time.
@@ -17,7 +18,8 @@ use crate::{Cx, Msg};
 /// Source: torvalds/linux:include/net/tcp.h `TCP_RTO_MIN`.
 const TCP_TIMEOUTS_MS: &[u64] = &[200, 400, 800, 1_600, 3_200, 6_400, 12_800, 25_600, 51_200];
 
-/// A message that only tells the client its request's route is no packet, so it must not fall behind the response.
+/// A message that only tells the client its request's route has no real counterpart. It is sent
+/// again at once, so that it does not arrive after the response.
 const ROUTE_TIMEOUTS_MS: &[u64] = &[0; 16];
 
 /// A packet that a lossy link dropped, and that its sender keeps for the next attempt.

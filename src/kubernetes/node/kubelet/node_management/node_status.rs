@@ -121,7 +121,8 @@ impl WorkerContext {
                 .is_none_or(|since| now.since(since) < self.config.runtime_grace)
     }
 
-    /// The message of a node whose runtime does not answer. The PLEG's error joins it after three minutes.
+    /// The message of the `Ready` condition while the runtime does not answer. After three minutes
+    /// it also includes the PLEG's error.
     ///
     /// Simplified: only a hang reports the PLEG's error. Upstream also does for a runtime that has exited.
     /// Source: kubernetes/kubernetes:pkg/kubelet/runtime.go `runtimeErrors`, pkg/kubelet/pleg/generic.go `Healthy`.
@@ -148,7 +149,7 @@ impl WorkerContext {
         self.config.node_status_update_frequency.max(Span::secs(1))
     }
 
-    /// The wait until the message about a hung runtime changes next.
+    /// The time until the result of `runtime_error` next changes, if the runtime hangs.
     fn next_runtime_error_change(&self, now: SimTime) -> Option<Span> {
         let age = self.relist_age(now)?.max(PLEG_RELIST_THRESHOLD);
         Some((self.node.runtime_down_since? + age + self.status_update_period()).since(now))

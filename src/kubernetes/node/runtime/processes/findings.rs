@@ -22,7 +22,8 @@ pub enum ProgramFinding {
     ReliedOn(Str, Guess),
     /// The container with this name needed something that is not simulated.
     NotSimulated(Str, String),
-    /// The script of the container with this name exited, and a cluster dump excused that.
+    /// The script of the container with this name exited. The exit does not count as a failure,
+    /// because the script may only lack something that the cluster dump omits.
     ExcusedExit(Str),
     /// Requests to this image took `cpu` each, which the scenario does not state.
     AssumedRequestCost { image: Str, cpu: Span, effect: RequestCostEffect },
