@@ -136,7 +136,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
                 continue;
             }
 
-            // Once only the old address is retired, the simulated requests fail although the real ones may not.
+            // If only the Service at the old address is gone or has no pods, the simulated requests
+            // fail, but the real ones may reach the new address.
             let has_pods = |hop: &ObjectKey| {
                 run.seen().is_some_and(|seen| !seen.model.pods_of(Kind::Service, hop).is_empty())
             };

@@ -66,7 +66,8 @@ pub(super) const MANIFEST_CHECKS: &[Stage] = &[
         unhealthy_objects::HOSTS,
         // An inconclusive Service or port above may explain a client's losses.
         failing_clients::CHECK,
-        // A workload that may only miss what the dump omits must not skip the next stages.
+        // This downgrades the failure of a workload that may only lack what the dump omits. It must
+        // run here, because a failure would skip the next stages.
         omitted_references::CHECK,
     ]),
     Stage::UnlessFailed(&[

@@ -176,7 +176,8 @@ impl DataHistory {
         }
     }
 
-    /// Records that a database has started on some data. Returns a risk if it may be unable to read that.
+    /// Records that a database has started on the data at `location`. Returns a risk if it may be
+    /// unable to read what the previous one wrote there.
     fn start(
         &mut self,
         catalog: &Catalog,
@@ -227,7 +228,8 @@ impl DataHistory {
     }
 }
 
-/// A workload without its data is still ready, so moved data changes the result of no expectation.
+/// Does not report moved data: a workload without its data is still ready, so no expectation's
+/// result depends on it.
 fn check_scenario(cx: &CheckContext<'_>) -> Vec<Finding> {
     unreadable_data(cx.run, &final_history(cx.run))
 }

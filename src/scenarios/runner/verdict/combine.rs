@@ -7,9 +7,11 @@ use super::{Verdict, VerdictCause, VerdictReason, VerdictStatus};
 /// Consecutive checks that share a condition. It is tested once, on the status that the earlier stages left.
 pub(super) enum Stage {
     Always(&'static [Check]),
-    /// For problems that may be intended or may still end. Beside a failure they would only distract from it.
+    /// Skipped if the run has failed. These checks find problems that may be intended or temporary,
+    /// and that would distract from a failure.
     UnlessFailed(&'static [Check]),
-    /// For risks that the run has not shown, and that any other reason may explain.
+    /// Skipped unless the run has passed so far. These checks find risks that the run has not
+    /// shown, and that any other reason may explain.
     IfPassed(&'static [Check]),
 }
 
@@ -61,7 +63,7 @@ pub(super) fn combine(stages: &[Stage], mut cx: CheckContext<'_>) -> Verdict {
                     }
                 }
             }
-            // Only a wrong order of a list can break this, and no input.
+            // Only a wrong order in `check_lists` can fail this assertion. No user input can.
             assert!(
                 starts_with_expectations(&cx.earlier),
                 "the check {} reports an expectation out of order",

@@ -48,8 +48,8 @@ const CONTROLLERS: [Kind; 4] =
 const WRITE_TIME: Span = Span::secs(10);
 /// A trial ends early once its pods have been ready for this long.
 const STABLE_TIME: Span = Span::secs(30);
-/// A key that makes the control's content differ from the dump's, so that the dump excuses no more in the control
-/// than in the trial.
+/// A key that is added to the control's content, so that it differs from the dump's. Otherwise the
+/// control's failures would be excused as already present in the dump, and the trial's would not.
 const CONTROL_KEY: &str = "PROVA_TRIAL";
 
 type ObjectId = (Kind, ObjectKey);
@@ -90,7 +90,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
         return Vec::new();
     }
     let mut subjects = find_subjects(run);
-    // A lost key has already been named, and a trial would only repeat that the pod cannot start.
+    // Skip a workload whose lost key is already reported. A trial would only repeat that its pod
+    // cannot start.
     for lost in cx.earlier.untested().filter(|found| found.code == "reference-lost") {
         subjects.retain(|workload, _| lost.object.as_ref() != Some(&workload.1));
     }
@@ -104,7 +105,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
     let known = problems_of(&cx.earlier);
     let (mut findings, mut tried) = (Vec::new(), OrderedSet::new());
     for (workload, subject) in subjects.iter() {
-        // Content that the dump omits may be what has always run, so a problem that rests on a guess proves nothing.
+        // If the dump omits the old content, the new content may be identical to it. An
+        // inconclusive result is then no evidence against the change.
         let has_changed = subject.configs.iter().any(|id| dumped_content(run, id).is_some());
         let is_credible = |status| {
             (status == VerdictStatus::Failed || has_changed)
@@ -166,8 +168,9 @@ fn describe_failure(exit: Option<&Exit>, reason: &UnhealthyReason) -> StartFailu
     }
 }
 
-/// A pod that started after the change is tried too if the dump had the object, because a workload that is applied
-/// before its ConfigMap may still have mounted the old content.
+/// Finds the workloads that use changed content. If the dump has the ConfigMap or Secret, this
+/// includes pods that started after the change, because a workload that is applied before its
+/// ConfigMap may still have mounted the old content.
 fn find_subjects(run: &Run) -> OrderedMap<ObjectId, Subject<'_>> {
     let mut subjects: OrderedMap<ObjectId, Subject<'_>> = OrderedMap::new();
     let Some(seen) = run.seen() else { return subjects };
@@ -196,7 +199,8 @@ fn find_subjects(run: &Run) -> OrderedMap<ObjectId, Subject<'_>> {
 }
 
 impl<'r> Subject<'r> {
-    /// One pod shows what all would do, except that the first pod of a StatefulSet often has a role of its own.
+    /// The pods that a trial replaces. One is representative, except in a StatefulSet, whose first
+    /// pod often has a role of its own.
     fn replaced_pods(&self, kind: Kind) -> impl Iterator<Item = &'r Object> {
         self.pods.iter().copied().take(if kind == Kind::StatefulSet { 2 } else { 1 })
     }
@@ -326,7 +330,8 @@ impl Trial {
         self.exits.get(workload).into_iter().flatten().any(|exit| exit.is_excused)
     }
 
-    /// Whether a script took a variable for unset, although an `envFrom` source that the dump omits may define it.
+    /// Whether a script treated a variable as unset, although an `envFrom` source that the dump
+    /// omits may define it.
     fn may_lack_variable(&self, workload: &ObjectId, subject: &Subject<'_>) -> bool {
         let has_guessed = self.verdict.assumptions.iter().any(|assumption| {
             matches!(assumption, Assumption::ProgramsBehave { kind, key, guesses }
@@ -343,8 +348,8 @@ impl Trial {
     }
 }
 
-/// Whether a Service is missing, but the dump would not show it anyway: it has no Services, or nothing of a namespace
-/// that may exist.
+/// Whether a Service is missing from the run but may exist in the real cluster. That is so if the
+/// dump omits all Services, or has no pod and no Service of a namespace that may exist.
 fn may_be_outside_dump(run: &Run, service: &ObjectKey) -> bool {
     if run.seen().is_some_and(|seen| seen.model.get(Kind::Service, service).is_some()) {
         return false;

@@ -4,8 +4,9 @@
 //! A missing name is not reported if it is in an alternative of `any` that is false, or if the cluster refused to
 //! create the object. A missing sample, a match from before the window, an impossible value, a malformed subject
 //! and an Event that is never written make even a failed expectation inconclusive, so that the user does not look
-//! for the fault in the manifests. The same holds for `LeaderElection` and `NodeAllocatableEnforced` if the run has
-//! none, because a real cluster also writes them when it starts. A window that opens later is free of its elections.
+//! for the fault in the manifests. The same holds for `LeaderElection` and
+//! `NodeAllocatableEnforced` if the run has none, because a real cluster also writes them when it
+//! starts. `LeaderElection` is exempt if the window opens after the first elections.
 //!
 //! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new variant
 //! does not compile until a check is added for it.

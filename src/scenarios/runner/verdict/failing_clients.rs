@@ -1,5 +1,6 @@
-//! Fails a run without expectations for each client that loses all its requests, unless an uncertain Service may
-//! explain that. A client that stopped without being served again has shown nothing.
+//! Fails a run without expectations for each client that loses all its requests, unless an
+//! inconclusive Service may explain that. A client that stopped during an outage makes the run
+//! inconclusive, because nothing shows that it would be served again.
 
 use crate::api::Kind;
 use crate::final_health::clients::has_stopped_unserved;

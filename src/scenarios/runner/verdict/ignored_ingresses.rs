@@ -23,7 +23,7 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
     let is_served = std::cell::LazyCell::new(|| ingress_matcher(model));
     for ingress in model.all(Kind::Ingress) {
         let Object::Stored(stored) = ingress else { continue };
-        // A class that does not exist is a remark.
+        // Skip an Ingress whose class does not exist. `unhealthy_objects` reports that as a remark.
         let rules = IngressRules::of(stored).filter(|rules| {
             let class = rules.class.as_ref().map(|name| ObjectKey::new("", name));
             class.is_none_or(|class| model.get(Kind::IngressClass, &class).is_some())

@@ -27,7 +27,7 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
         let lost =
             Untested::of_object("data-lost", DATA_LOST, Kind::Pod, &file.writer.metadata.key());
         findings.push(Finding::untested(lost.about(&owner)));
-        // One file that counts is enough.
+        // Report only the first file whose owner `--ignore` does not exclude.
         if !is_ignored(&run.plan().ignored_names(), &owner) {
             break;
         }

@@ -1,5 +1,6 @@
-//! Makes a verdict inconclusive if a cluster dump excused the exit of a script whose mounts have moved since. The
-//! script ended early for want of something that the dump omits, so it never showed whether it still finds its files.
+//! Makes a verdict inconclusive if a script's mounts have changed since the cluster dump, and the
+//! script exited early because it needs something that the dump omits. The run then does not show
+//! whether the script still finds its files.
 
 use crate::api::pod_volumes::{Volume, VolumeMount};
 use crate::api::{Container, Kind, PodSpec, Str};
@@ -74,8 +75,8 @@ impl<'s> Mount<'s> {
         }
     }
 
-    /// Whether `new` has this mount's files at the same paths. Its ConfigMap may have a new name, as after a
-    /// change of a name's hash.
+    /// Whether `new` has this mount's files at the same paths. The ConfigMap's name is not
+    /// compared, because a generated name changes with the content's hash.
     fn is_kept_by(self, new: Mount<'_>) -> bool {
         let (old_items, new_items) = (self.item_paths(), new.item_paths());
         (self.path(), &self.mount.sub_path) == (new.path(), &new.mount.sub_path)
@@ -96,7 +97,7 @@ fn moved_path<'s>(
     let moved = earlier.into_iter().find(|before| {
         let mut at_path = mounts.iter().filter(|after| before.is_kept_by(**after)).peekable();
         let is_mounted = mounts.iter().any(|after| before.has_same_source(*after));
-        // Two mounts may have changed places.
+        // The second condition detects two volumes that have swapped their paths.
         at_path.peek().is_none()
             || is_mounted && !at_path.any(|after| before.has_same_source(*after))
     });

@@ -39,7 +39,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
                 return is_content_omitted(object)
                     && keys.iter().any(|key| object.text_of(key).is_none());
             }
-            // Otherwise a step deleted the object, or the dump shows that it is missing.
+            // The object is unknown only if it never existed in the run and the reference is new.
+            // Otherwise a step deleted it, or the dump shows that it is missing.
             observation.facts.newest(id.0, &id.1).is_none()
                 && !references(dumped(run, &workload)).contains_key(*id)
         });

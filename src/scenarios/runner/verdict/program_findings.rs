@@ -86,7 +86,7 @@ fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
     all
 }
 
-/// What a guess or a caveat is about, such as a command, without the passwords of a cluster dump.
+/// Hides the passwords of a cluster dump in the subject of a guess or a caveat, such as a command.
 fn shown(run: &Run, subject: &str) -> String {
     run.seen().map_or_else(|| subject.to_owned(), |seen| seen.passwords.hide_in_excerpt(subject))
 }
@@ -345,8 +345,8 @@ fn depends_on(run: &Run, other: &WorkloadId, workload: &WorkloadId) -> bool {
     all.any(|labels| labels.contains_all(&service.spec.selector))
 }
 
-/// The failed expectations of a scenario that may result from the unsimulated behavior in `caveat`. One about a
-/// Service or a client may; one about another workload is treated as independent.
+/// The failed expectations of a scenario that may result from the unsimulated behavior in `caveat`.
+/// This includes expectations about a Service or a client, but not those about another workload.
 fn affected_expectations(cx: &CheckContext<'_>, caveat: &Caveat) -> Failures {
     cx.failures(|cause| {
         let Some(expected) = expectation_of(cx.run, cause) else { return false };

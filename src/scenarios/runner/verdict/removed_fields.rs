@@ -35,7 +35,8 @@ const FIELD_REMOVED: LocalizedText = LocalizedText {
     en: "{object}: the run passes only if it keeps {fields}, which the manifests lack. Helm removes that, unless another client set it. Add it to the chart",
 };
 
-/// The most replays that narrow down the needed fields. The fields that are left count as needed.
+/// The maximum number of replays in the search for the needed fields. A field that is still
+/// untested after them counts as needed.
 const MAX_REPLAYS: usize = 32;
 const MAX_REPLAYS_IF_LARGE: usize = 4;
 const MAX_LISTED_FIELDS: usize = 5;
@@ -77,8 +78,8 @@ fn is_managed_by_helm(object: &Object) -> bool {
         || meta.labels.get("app.kubernetes.io/managed-by").is_some_and(|tool| tool == "Helm")
 }
 
-/// The dumped objects that this check covers, each with its manifest. It is not known which of several manifests of
-/// one object is the chart's.
+/// The Helm-managed objects of the dump, each with its manifest. An object with several manifests
+/// is skipped, because it is unknown which of them is the chart's.
 pub(super) fn helm_objects(run: &Run) -> OrderedMap<ObjectId, [&Object; 2]> {
     let Some(dump) = run.plan().cluster.snapshot.as_ref().filter(|_| run.is_over()) else {
         return OrderedMap::new();
@@ -169,7 +170,8 @@ impl Search<'_> {
         needed
     }
 
-    /// Bisects fields that cannot all be removed.
+    /// Given fields that cannot all be removed, finds by bisection those that can, and adds them to
+    /// `removed`.
     fn remove_harmless_parts(&mut self, fields: &[FieldId]) {
         if fields.len() < 2 {
             return;

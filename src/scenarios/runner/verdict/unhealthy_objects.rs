@@ -31,7 +31,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
     for (id, failure) in &health.past_failures {
         let cause = VerdictCause::Past(id.0, id.1.clone(), failure.clone());
         if reported.contains(id) {
-            // The failed expectation does not say when and why.
+            // A failed expectation already covers the object. The remark adds when and why it
+            // failed.
             findings.push(Finding::Remark(cause));
         } else {
             findings.extend(fail_unless_caveat(cx, id, cause));

@@ -29,7 +29,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
         if unsimulated.is_some() {
             findings.push(Finding::Downgrade(cx.failures(is_about_requests)));
         }
-        // If the controller refuses the Ingress, a request that failed here fails too.
+        // A refused path downgrades no failure: a real controller rejects the whole Ingress, so a
+        // request that failed in the run fails in a real cluster too.
         if let Some(field) = unsimulated.or(refused_path(meta).map(path_field)) {
             let caveat = Caveat::about(&id, &field, CaveatKind::Blocks);
             findings.push(Finding::inconclusive(VerdictCause::Caveat(caveat)));

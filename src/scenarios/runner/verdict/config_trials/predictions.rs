@@ -15,7 +15,8 @@ use super::{ObjectId, dumped_content, without_values};
 /// A caveat that a workload has with the present content, but not with what the dump shows.
 pub(super) struct NewCaveat {
     pub(super) caveat: Caveat,
-    /// False if it rests on values that the dump omits, which may be what has always run.
+    /// False if the caveat depends on values that the dump omits, because those may not have
+    /// changed.
     pub(super) is_due_to_change: bool,
 }
 

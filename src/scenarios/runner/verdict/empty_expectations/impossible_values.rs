@@ -35,7 +35,7 @@ pub(super) fn check(expectation: &Expectation, history: &ObjectHistory<'_>) -> O
     })
 }
 
-/// Reports a group whose replicas all work without an election.
+/// Reports a group whose leader election is disabled, so that no election can occur.
 fn check_election(election: Election, history: &ObjectHistory<'_>) -> Option<Untested> {
     let configs = Configs::of(&build_cluster_spec(history.run.plan())).ok()?;
     let is_enabled = match election {

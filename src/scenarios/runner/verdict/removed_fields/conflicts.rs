@@ -51,7 +51,8 @@ pub(crate) fn without_conflicts(plan: &Plan) -> Option<Arc<Plan>> {
     let mut candidates: Vec<Candidate> = candidates.collect();
 
     if candidates.iter().any(|candidate| candidate.replaces_container) {
-        // The steps and the length of a session change as it goes on, so they must not decide.
+        // The trial has no steps and a fixed length. A session's steps and length change as it goes
+        // on, and the result must be the same whenever it is reopened.
         let mut trial = with_claims(plan, &candidates);
         trial.steps.clear();
         trial.until = SimTime::from_secs(TRIAL_SECONDS);
@@ -86,7 +87,8 @@ fn with_claims(plan: &Plan, candidates: &[Candidate]) -> Plan {
     plan
 }
 
-/// The surplus fields without each of which the applied object has fewer validation errors.
+/// The indices of the surplus fields whose removal reduces the validation errors of the applied
+/// object.
 fn invalid_fields(surplus: &SurplusFields) -> Vec<usize> {
     let count_errors = |removed: &[usize]| {
         let json = surplus.applied(&|field| !removed.contains(&field));

@@ -53,7 +53,8 @@ pub(super) struct Field {
 
 pub(super) struct SurplusFields {
     pub(super) id: (Kind, ObjectKey),
-    /// In the order of `merged`, so removing them from the last to the first moves no other.
+    /// In the order of `merged`, so that removing them in reverse order keeps the list indices in
+    /// the remaining pointers valid.
     pub(super) fields: Vec<Field>,
     /// The object after the apply.
     merged: Value,
@@ -128,8 +129,8 @@ impl SurplusFields {
         json
     }
 
-    /// Makes an apply of the manifest keep the fields whose index `is_kept` selects. An apply sends the content of the
-    /// annotation.
+    /// Makes an apply of the manifest keep the fields whose index `is_kept` selects. This sets the
+    /// manifest's last-applied annotation, because that is what an apply sends.
     pub(super) fn keep_fields(&self, manifest: &mut Object, is_kept: &dyn Fn(usize) -> bool) {
         let mut json = self.applied(is_kept);
         let has_template = manifest.template().is_some();
@@ -214,7 +215,8 @@ fn is_empty(value: &Value) -> bool {
         || value.as_object().is_some_and(serde_json::Map::is_empty)
 }
 
-/// Whether `whole` has everything that `part` has. An item of a merged list is so recognized without its merge key.
+/// Whether `whole` has everything that `part` has. This identifies an item of a merged list without
+/// knowing the list's merge key.
 fn contains(whole: &Value, part: &Value) -> bool {
     if let Some(fields) = part.as_object() {
         fields.iter().all(|(name, value)| contains(&whole[name], value))
@@ -257,7 +259,8 @@ fn collect(values: Versions<'_>, at: Field, fields: &mut Vec<Field>) {
 
 fn collect_items(values: Versions<'_>, at: &Field, fields: &mut Vec<Field>) {
     let Versions { merged, manifest, defaulted } = values;
-    // An item that the merge has rewritten could not be told from a surplus one.
+    // Skip the list if the merge has rewritten one of the manifest's items, because that item would
+    // look like a surplus one.
     if !contains(merged, manifest) {
         return;
     }
