@@ -12,7 +12,7 @@ use super::{FactId, FactKind, Observation};
 pub struct CommandRun<'o> {
     /// The event that started the command, or [`EventId::NONE`] if it was refused as it arrived.
     pub start: EventId,
-    /// What was run.
+    /// The command, with its verb and targets.
     pub command: &'o RecordedCommand,
     /// The fact that ended the command, and its output or error. `None` while it runs.
     pub answer: Option<(FactId, &'o Result<Str, Str>)>,

@@ -1,8 +1,9 @@
 //! The passwords in a cluster dump's commands, probes, hooks and ConfigMaps, which no report may print.
 //!
-//! The loader drops the values of variables and Secrets, but the simulation needs commands, and pod names depend on
-//! them. So they are hidden when they are printed, in two ways. A quoted command loses every argument that only the
-//! dump has. A text that is derived from a command, such as a log line or an Event, loses what looks like a password.
+//! The loader drops the values of variables and Secrets, but the simulation needs commands, and pod
+//! names depend on them. Passwords are therefore hidden at output, in two ways. In a quoted
+//! command, every argument that only the dump has is replaced. In a text that is derived from a
+//! command, such as a log line or an Event, whatever looks like a password is replaced.
 
 use crate::api::{Container, Kind, Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
@@ -33,7 +34,7 @@ const PASSWORD_PREFIXES: [&str; 8] =
 const MIN_DISTINCT_LENGTH: usize = 6;
 /// A shorter word of a script that mixes letters and digits is usually a program, such as `sha256sum`.
 const MIN_SCRIPT_LENGTH: usize = 10;
-/// How much of a password must be left in a truncated text to be hidden.
+/// The length of the shortest fragment of a password that is hidden in a truncated text.
 const MIN_FRAGMENT_LENGTH: usize = 3;
 
 /// What a run must not print of its cluster dump. It is empty if the run has no dump.

@@ -47,7 +47,8 @@ impl<'a> CommandStarts<'a> {
         if Some(text) != command || at < last_at {
             return true;
         }
-        // The body does not matter here, and can be large.
+        // Describe the request without its body, which can be large and does not affect
+        // `continues_after`.
         let request = Request::new(&step.method.value, step.path.value.as_str());
         !prova_rest_api::describe_request(&request, None).continues_after(at.since(last_at))
     }
@@ -135,7 +136,8 @@ impl UserActions {
         drop(recent);
         // The requests of a loop share their memory.
         let (action, occurrence) = match previous {
-            // A file never merges a step that shares its time with another, so a new series begins after it.
+            // In a saved file, a step that has the same time as another is never merged into a
+            // series of repetitions, so the count starts again after it.
             Some((skipped, previous)) if self.shares_time(self.len() - 1 - skipped, at) => {
                 (previous.action.clone(), 1)
             }
@@ -155,7 +157,8 @@ impl UserActions {
         self.list.push(TimedAction { at, action, occurrence });
     }
 
-    /// Whether the action at `index` has the time of a neighbor, if the next action is added at `next`.
+    /// Whether the action at `index` has the same time as the one before or after it. `next` is the
+    /// time of the action that is about to be added.
     fn shares_time(&self, index: usize, next: SimTime) -> bool {
         let time_of = |index: usize| self.list.get(index).map_or(next, |entry| entry.at);
         let at = time_of(index);

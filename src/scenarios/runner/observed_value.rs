@@ -157,7 +157,7 @@ pub struct ObservedRequests {
     /// The highest 99th percentile latency of all clients, or `None` if no latency was measured. It is the lowest
     /// one if `is_too_fast`.
     pub p99: Option<Span>,
-    /// Whether only `p99_at_least`, of the two bounds on latency, is unmet.
+    /// Whether the latency is below `p99_at_least`, while `p99_at_most` is met or not set.
     pub is_too_fast: bool,
     /// Whether that percentile is a request that timed out, so that `p99` is only a lower bound.
     pub is_p99_timeout: bool,

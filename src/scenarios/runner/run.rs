@@ -135,7 +135,8 @@ impl Run {
     /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
         let plan = legacy_templates::resolve(plan, options.seed);
-        // A stored file may name the pods of a run that kept the conflicting fields.
+        // Removing the conflicting fields can change pod names. Keep the original plan if a stored
+        // file refers to names that exist only with those fields.
         let missing =
             |plan: &Arc<Plan>| legacy_templates::count_missing_names(plan.clone(), options.seed);
         let variant = without_conflicts(&plan).filter(|variant| missing(variant) <= missing(&plan));

@@ -1,7 +1,8 @@
 //! Finds pending and failed drains.
 //!
-//! The prompt and real clients are recorded as API requests. Their drain is an eviction that was refused while the
-//! pod's node was cordoned. As for a step, uncordoning the node does not complete it.
+//! The commands of the prompt and of real clients are recorded only as API requests. For them, an
+//! eviction that was refused while the pod's node was cordoned counts as an unfinished drain. As
+//! with a `drain` step, uncordoning the node does not complete it.
 
 use crate::api::{Kind, Node, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -89,7 +90,8 @@ pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
 
 /// The pods whose eviction request was refused on a cordoned node, and that have not gone since.
 fn refused_on_cordoned_nodes(observation: &Observation) -> OrderedSet<ObjectKey> {
-    // A long run prunes its changes, so a node without one counts as it is now.
+    // A long run prunes old changes, so start from each node's current state. A recorded change
+    // overrides it below.
     let mut is_cordoned: OrderedMap<&Str, bool> = OrderedMap::new();
     for node in observation.model.of::<Node>() {
         is_cordoned.insert(&node.metadata.name, node.spec.unschedulable);

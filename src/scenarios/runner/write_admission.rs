@@ -128,7 +128,8 @@ mod tests {
     use crate::simulation_texts::Lang;
     use crate::{UserAction, UserActions};
 
-    /// Each step follows its predecessor after some milliseconds. Path 0 stands for a step that is no request.
+    /// Builds actions from pairs of a delay in milliseconds and a node number. Number 0 gives a
+    /// `heal` step instead of a request.
     fn actions(steps: impl IntoIterator<Item = (u64, u8)>) -> UserActions {
         let (mut actions, mut millis) = (UserActions::default(), 0);
         for (gap, path) in steps {

@@ -186,7 +186,8 @@ impl EtcdChecks {
             view.disk_fault = Some(FaultKind::OldDisk.name());
         }
 
-        // etcd's leases use the monotonic clock, so a jump of the wall clock alone explains nothing.
+        // etcd's leases use the monotonic clock, so a jump of the wall clock alone cannot cause a
+        // violation.
         let is_jump = matches!(kind, FaultKind::MonotonicJump | FaultKind::MonotonicStall);
         if is_jump || kind == FaultKind::ClockDrift {
             let step = if is_jump { FaultKind::ClockJump } else { kind };

@@ -29,7 +29,8 @@ impl RunningPods {
         self.containers.insert(node.clone(), now) != Some(now)
     }
 
-    /// Records a pod that can be removed without its kubelet's confirmation, because of its Node.
+    /// Records a StatefulSet pod whose Node is deleted or out of service. Kubernetes removes such a
+    /// pod without its kubelet's confirmation.
     pub(super) fn on_change(&mut self, change: &ObjectChange, model: &CommittedState) {
         let Some(pod) = downcast_to_pod(change.old.as_ref()).filter(|pod| is_stateful_set_pod(pod))
         else {

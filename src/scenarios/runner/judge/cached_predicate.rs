@@ -35,8 +35,8 @@ pub(super) struct CachedLeaf {
     fitting: Option<Box<FittingMatches>>,
     /// If set, a predicate about the past ignores the matches from before this time.
     since: Option<SimTime>,
-    /// Whether, since the window opened, a `data` predicate has had a ready pod to read, or a bounded `field` a
-    /// number.
+    /// Whether the predicate has had something to examine since the window opened: a ready pod for
+    /// `data`, or a number for a `field` with bounds.
     pub(super) has_sample: bool,
 }
 

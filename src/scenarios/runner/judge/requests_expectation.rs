@@ -41,7 +41,7 @@ struct ClientLatency {
     /// The requests that took longer than `p99_at_most` or timed out.
     too_slow: u64,
     timed_out: u64,
-    /// The requests that took at least `p99_at_least`, including those that timed out after so long.
+    /// The number of requests that took at least `p99_at_least`, whether or not they timed out.
     slow_enough: u64,
     /// The longest latency below `p99_at_least`.
     longest_below_min: Span,

@@ -30,7 +30,8 @@ pub(super) fn load_samples(observation: &Observation) -> LoadSamples {
     observation.etcd_checks().map(|checks| checks.samples()).unwrap_or_default()
 }
 
-/// Whether a `data` predicate has read a pod, or a bounded `field` a number.
+/// Whether the predicate had something to examine: a ready pod for `data`, or a number for a
+/// `field` with bounds.
 pub(super) fn is_sample(predicate: &Predicate, observed: &ObservedValue) -> bool {
     let Predicate::Field(FieldPredicate { is: None, .. }) = predicate else {
         return *observed != ObservedValue::NoReadyPod;

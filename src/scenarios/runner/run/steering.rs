@@ -22,7 +22,8 @@ impl Run {
         self.actions.push(at, action);
     }
 
-    /// Starts these commands, which are no steps and so excuse no failure, and then plays for `span`.
+    /// Starts these commands, and then plays for `span`. They are not recorded as steps, so the
+    /// verdict does not treat a failure that follows them as intended.
     pub(crate) fn play_commands(&mut self, commands: Vec<KubectlCommand>, span: Span) {
         if commands.is_empty() {
             return;

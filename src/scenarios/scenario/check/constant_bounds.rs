@@ -28,7 +28,8 @@ impl ScenarioChecker<'_> {
         self.push_diagnostic(Diagnostic::warning(code, location).arg("bound", bound));
     }
 
-    /// Older bounds only get a warning for this, because stored scenarios must still load.
+    /// Reports an error for a bound that cannot fail. The bounds that earlier releases accepted get
+    /// only a warning, because stored scenarios must still load.
     pub(crate) fn reject_bound_that_is_always_met(&mut self, bound: &str) {
         let location = self.location(self.current_span);
         self.push_diagnostic(Diagnostic::error(&ALWAYS_MET, location).arg("bound", bound));

@@ -7,9 +7,9 @@
 //! A new fault is a new variant of `Action`. It takes one new file and edits in several packages:
 //!
 //! 1. Copy `hang.rs`. The fields of its struct are the fault's arguments, in order.
-//! 2. Add a `FaultKind` to `wire`. Implement `StepAction`: `NAME` and `DESCRIPTIONS` (its texts in both languages), `check` (validates names), `effect`
-//!    (what it begins or ends), `execute` (acts through `StepContext`) and, for the dashboard's `m` menu,
-//!    `offers`.
+//! 2. Add a `FaultKind` to `wire`. Implement `StepAction`: `NAME` and `DESCRIPTIONS` (its texts in
+//!    both languages), `check` (validates names), `effect` (what it begins or ends), `execute`
+//!    (acts through `StepContext`) and, for the dashboard's `m` menu, `offers`.
 //! 3. Implement `Fault`: `draw` (a random instance, for storms), `simpler` (milder instances, for shrinking) and
 //!    `written` (its text in a scenario). If it takes the same arguments as a fault in `families.rs`, list it there
 //!    instead.

@@ -82,8 +82,8 @@ impl ScenarioLoader<'_> {
     }
 }
 
-/// A file that is applied beside Helm's output, such as one with Secrets, is not part of the chart. `rendered` are the
-/// files that Helm wrote.
+/// Whether `item` belongs to the hook's chart. A file that is applied beside Helm's output, such as
+/// one with Secrets, does not. `rendered` are the files that Helm wrote.
 fn is_same_chart(
     hook: &ManifestObject,
     item: &ManifestObject,
@@ -203,7 +203,8 @@ fn is_release_installed(hook: &Object, chart: &[&Object], existing: &[&Object]) 
     };
     existing.iter().any(|old| {
         let meta = old.meta();
-        // These outlive a failed installation or an uninstallation.
+        // These objects remain after a failed installation or an uninstallation, so they do not
+        // show that the release is installed.
         let may_be_left_over = is_hook(old)
             || meta.controller().is_some()
             || old.kind() == Kind::PersistentVolumeClaim

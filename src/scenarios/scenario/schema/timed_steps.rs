@@ -1,7 +1,7 @@
 //! The entries of `steps`, and their repetition with `every` and `times`.
 //!
-//! Invariant: repetitions are written out while the list is read, so the checks, the run and the grader cannot tell
-//! them from steps that the author wrote out.
+//! Invariant: repetitions are expanded while the list is read, so the checks, the run and the
+//! grader treat them like steps that the author wrote one by one.
 
 use serde::{Deserialize, Deserializer};
 
@@ -40,7 +40,7 @@ impl Step {
         Step { at, action, note, every: None, times: None, repetition: 0 }
     }
 
-    /// The steps of each entry of the written list.
+    /// Groups the expanded steps by the entry in the file that they come from.
     pub(crate) fn by_entry(steps: &[Step]) -> impl Iterator<Item = &[Step]> {
         steps.chunk_by(|_, next| next.repetition > 0)
     }

@@ -55,7 +55,7 @@ pub trait StepAction {
 /// Describes a fault or another change to the cluster.
 #[derive(Debug)]
 pub struct FaultDescription {
-    /// What is reported.
+    /// The kind of fault or change that this entry describes.
     pub kind: FaultKind,
     /// The effect on the target.
     pub effect: FaultEffect,

@@ -40,7 +40,8 @@ impl FitExperiment {
         }
         let mut run = study.start_run(study.load_plan(&script)?, script.seed)?;
         let (report, lang) = (run.finish(), study.lang);
-        // The trial of the experiment has only assumed what this run tries.
+        // This run tests what the experiment's trial only assumed, so drop those assumptions. The
+        // ones that this run cannot test either become notes below.
         let is_tried = |assumption: &&Assumption| {
             matches!(
                 assumption,
