@@ -30,8 +30,8 @@ pub(crate) fn configured_editor() -> Option<String> {
     ["VISUAL", "EDITOR"].into_iter().filter_map(env_var).find(|editor| !editor.trim().is_empty())
 }
 
-/// Whether the user has never seen the note on vi, which the call records. Without a data folder, each program
-/// shows it once.
+/// Returns whether the note on vi has never been shown, and records that it now has. Without a data
+/// folder, it is shown once in each process.
 fn is_first_vi_note() -> bool {
     static IS_SHOWN: AtomicBool = AtomicBool::new(false);
     if IS_SHOWN.swap(true, Ordering::SeqCst) {

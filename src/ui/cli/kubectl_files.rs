@@ -83,7 +83,8 @@ pub(crate) fn edit_text(text: &str, lang: Lang) -> KubectlFileResult {
     edit_with(program.as_deref().unwrap_or("vi"), EDITED_OBJECT_FILE, text, lang)
 }
 
-/// Reads what the editor has saved, as UTF-8. Invalid bytes stay, so that no letter is lost and kubectl warns of them.
+/// Reads what the editor has saved, and converts it to UTF-8. A file with invalid bytes is passed
+/// on unchanged, so that nothing is lost and kubectl warns about it.
 fn read_edited_file(name: &str) -> KubectlFileResult {
     let mut files = read_manifest_files(name)?;
     for (_, bytes) in &mut files {

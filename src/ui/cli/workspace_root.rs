@@ -66,7 +66,8 @@ fn is_exercise(folder: &Path) -> bool {
     if Request::from_id(&name).is_some() {
         return true;
     }
-    // An exercise of a course that is not loaded. A student's renamed folder has a revision too.
+    // Otherwise it may be an exercise of a course that is not loaded. A renamed copy of a known
+    // exercise also has a revision file, so exclude the numbers of known exercises.
     let has_known_number = exercise_ids().iter().any(|id| id.get(..5) == name.get(..5));
     has_form_of_id(&name) && !has_known_number && folder.join(FINGERPRINT_FILE).is_file()
 }

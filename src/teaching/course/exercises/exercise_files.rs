@@ -158,7 +158,8 @@ impl Exercise {
         let mut warnings = Vec::new();
         for name in files {
             let Ok(text) = disk.read(name) else { continue };
-            // A file of control characters alone is no answer in any encoding.
+            // A file with only control characters has no text to recover, so advice on its encoding
+            // would not help.
             if text.chars().all(char::is_control) {
                 continue;
             }

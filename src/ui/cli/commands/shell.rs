@@ -107,7 +107,7 @@ fn open_shell(
     let (prepared, mut timeline) = load_timeline(&files, matches, screen)?;
     let session = ServedSession::new(&prepared);
     let save = requested_file(matches);
-    // A script from a pipe is itself the record of what it does.
+    // A piped script can be run again, so its session is saved only with `--save`.
     let is_typed = stdin().is_terminal();
     let mut recorder = None;
     if is_typed || save.is_some() {

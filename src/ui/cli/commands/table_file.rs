@@ -181,7 +181,7 @@ pub(super) fn check_target(
     }
     let old = read_text_file::read_decoded(file)
         .map_err(|error| wrap_read_error(file, error).report(screen))?;
-    // A workbook is not text in any encoding, so saving it as UTF-8 is no advice.
+    // A workbook is a binary file, so the advice to save it as UTF-8 would be wrong.
     let is_workbook = super::exam::workbook::is_workbook(old.text.as_bytes());
     if let Some(line) = old.unreadable_line().filter(|_| !is_workbook) {
         let args = [("file", file), ("line", &line.to_string())];

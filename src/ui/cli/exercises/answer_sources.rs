@@ -1,7 +1,8 @@
 //! The files that may decide an exercise's mark.
 //!
-//! Invariant: a student, CI and `prova grade` read the same files. `load_submission` keeps to the exercise's folder,
-//! and this module to the files there that `prova grade` copies from a hand-in.
+//! Invariant: a student, CI and `prova grade` read the same files. `load_submission` reads only
+//! from the exercise's folder, and this module reads only those files in it that `prova grade`
+//! copies from a hand-in.
 
 use std::cell::OnceCell;
 use std::path::Path;
@@ -70,8 +71,9 @@ impl AnswerSources {
         Ok(())
     }
 
-    /// Whether the way to a file has a link that `prova grade` does not follow. `alistirmalar` and the exercise's
-    /// folder may be links within the workspace.
+    /// Whether a file's path contains a symbolic link that `prova grade` does not follow. Only
+    /// `alistirmalar` and the exercise's folder may be links, and only to a place within the
+    /// workspace.
     fn has_refused_link(&self, name: &str) -> bool {
         let workspace = Path::new(&locate(".")).canonicalize().unwrap_or_default();
         let ends = name.match_indices('/').map(|(end, _)| end).chain([name.len()]);

@@ -115,7 +115,7 @@ fn grade_file(
         Ok(submission) => grade_readable_file(exercise, (&submission, revision), class, lang)?,
         Err(grade) => grade,
     };
-    // The lost letters may be the only mistake.
+    // The answer may fail only because invalid bytes were replaced, so leave it ungraded.
     let is_ungraded = grade["result"] != "passed" && !encoding_warnings.is_empty();
     if is_ungraded {
         grade = json!({"result": "not-graded", "why": encoding_warnings.join("\n")});

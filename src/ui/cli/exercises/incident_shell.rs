@@ -221,7 +221,8 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
     // lost if it is overwritten.
     let is_unchanged =
         |text: &str| strip_trailing_clock_line(text) == strip_trailing_clock_line(expected);
-    // Writing would replace the unreadable letters for good, which a look at the cluster must not do.
+    // Rewriting the journal would permanently replace its invalid bytes, so skip it if the commands
+    // only read.
     if has_invalid_bytes && is_unchanged(text) {
         return Ok(None);
     }

@@ -26,7 +26,7 @@ use crate::cli::workspace_root::{has_form_of_id, locate};
 
 const PROGRESS_FILE: &str = "ilerleme.ron";
 const LANGUAGE_FILE: &str = "dil";
-/// Has a line for each workspace that this user began.
+/// The file that lists the ID of each workspace that this user began, one on each line.
 const WORKSPACES_FILE: &str = "workspaces";
 
 /// Returns the path of a file in the user's data directory. Returns `None` if `PROVA_CLASS` is set, because a
@@ -82,8 +82,9 @@ fn is_work(path: &Path) -> bool {
     if nested.is_dir() { !is_begun(&nested) } else { name.starts_with(WORKSPACE_DIR) }
 }
 
-/// The creation time of `alistirmalar`, or its path on a file system without such times. The time survives a move,
-/// and differs for a hand-in that is unpacked in the same place. A marker file would be copied with the folder.
+/// Identifies a workspace by the creation time of its `alistirmalar`, or by its path on a file
+/// system without such times. The time survives a move, and differs for a hand-in that is unpacked
+/// in the same place. A marker file would not work, because it is copied with the folder.
 fn workspace_id(exercises: &Path) -> Option<String> {
     let folder = exercises.canonicalize().ok()?;
     let created = folder.metadata().and_then(|metadata| metadata.created()).ok();

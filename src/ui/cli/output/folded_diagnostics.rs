@@ -53,7 +53,7 @@ pub(crate) fn format_lines(
     let line = |VisibleDiagnostic { diagnostic, hidden }: VisibleDiagnostic<'_>| {
         let text = render_diagnostics::render_diagnostic(diagnostic, files, lang);
         let mut line = truncate_lines(text.lines().next().unwrap_or_default());
-        // Other warnings name an object or a field. This one has only its position.
+        // Other warnings name an object or a field. This one names neither, so add its position.
         if *diagnostic.code == INVALID_BYTES
             && let Some(file) = files.get(diagnostic.place.file)
         {

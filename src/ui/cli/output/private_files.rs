@@ -59,7 +59,7 @@ pub(crate) fn remove_if_unused(state_dir: &Path) {
 
 fn write(path: &Path, bytes: &[u8], write: fn(&Path, &[u8]) -> io::Result<()>) -> io::Result<()> {
     write(path, bytes)?;
-    // The file matters more than the rules, which the next write adds.
+    // Ignore a failure to update `.gitignore`: the file is saved, and the next write tries again.
     let _ = path.parent().map(ignore_in_git);
     Ok(())
 }
@@ -100,7 +100,8 @@ impl RescueCopy {
     }
 }
 
-/// In a container, an earlier program may have had the same process ID.
+/// Finds an unused name for a rescue copy. The process ID alone is not unique, because in a
+/// container an earlier process may have had the same one.
 fn unused_rescue_name() -> Option<String> {
     let mut paths = (std::process::id()..=u32::MAX)
         .map(|number| std::env::temp_dir().join(format!("prova-session-{number}.ron")));

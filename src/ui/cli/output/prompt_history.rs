@@ -41,7 +41,8 @@ impl HistoryFile {
         self.path.as_deref().and_then(|path| read_entries(path).ok()).unwrap_or_default()
     }
 
-    /// Stores the entries that the line editor reports as new. After a failure, the next entries try again.
+    /// Stores the entries that the line editor reports as new. If the write fails, it is retried
+    /// with the next entries.
     pub(crate) fn add(&mut self, entries: Vec<String>) {
         let Some(path) = self.path.clone().filter(|_| !entries.is_empty()) else { return };
         self.unwritten.extend(entries);

@@ -41,7 +41,7 @@ pub(crate) trait Session {
     /// The command with which the user saves the session elsewhere.
     fn save_command(&self) -> &'static str;
 
-    /// Excludes other programs that write the same file.
+    /// Takes the lock that keeps other processes from writing the same file, if it is shared.
     fn lock(&self) -> Result<Option<StateDirLock>, String> {
         Ok(None)
     }
@@ -115,7 +115,8 @@ fn is_for_application(action: &Action) -> bool {
 pub(crate) struct SessionWriter {
     /// The file that was written last.
     file: Option<GrowingScenario>,
-    /// Whether `file` holds `saved`, which it does not if the session cannot be expressed as text.
+    /// Whether `file` holds the state in `saved`. False if the session could not be rendered as a
+    /// scenario.
     is_file_current: bool,
     /// `None` before the first write, and after a failed one.
     saved: Option<SavedState>,
@@ -150,7 +151,8 @@ impl SessionWriter {
     ///
     /// Errors: a localized message.
     pub(crate) fn finish(&mut self, session: &mut dyn Session) -> Result<(), String> {
-        // An append succeeds even on a full disk, where the rewrite below fails.
+        // Append first: that uses the file's blank space, so it succeeds even on a full disk, where
+        // the rewrite below fails.
         let is_saved = self.saved.is_some() && self.write_changes(session).is_ok();
 
         let _lock = session.lock()?;
@@ -212,7 +214,8 @@ impl SessionWriter {
     fn append(&mut self, saved: &SavedState, state: &SessionState<'_>) -> bool {
         let Some(file) = self.file.as_mut().filter(|file| file.is_in_place()) else { return false };
         let has_new_steps = state.actions.len() > saved.action_count;
-        // Only after a step of the session is the list known to end with a comma.
+        // Appending needs a `steps` list that ends with a comma. That is certain only once the
+        // session has written a step of its own.
         let can_append = self.is_file_current
             && saved.is_continued_by(state)
             && self.appended_loop_steps < MAX_APPENDED_LOOP_STEPS

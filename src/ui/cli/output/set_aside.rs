@@ -36,7 +36,8 @@ pub(crate) fn set_aside(path: &Path) -> io::Result<String> {
     rename_unique(path, &format!("{}{SUFFIX}", path.display()))
 }
 
-/// Writes contents that `file` will not have to the name that [`set_aside`] would give it. Returns that name.
+/// Writes `bytes` under the backup name that [`set_aside`] would give `file`, and leaves `file`
+/// unchanged. Returns that name.
 ///
 /// Errors: any I/O error.
 pub(crate) fn write_aside(file: &str, bytes: &[u8]) -> io::Result<String> {

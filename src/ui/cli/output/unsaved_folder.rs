@@ -58,7 +58,8 @@ impl UnsavedFolder {
         bytes: &[u8],
     ) -> io::Result<(UnsavedFolder, PathBuf)> {
         let fill = |folder: UnsavedFolder| {
-            // A full disk takes an empty file, but not what the editor then saves in it.
+            // Write one byte first, because an empty file can be created even on a full disk, where
+            // the editor could not save it.
             match folder.write(name, b"\n").and_then(|_| folder.write(name, bytes)) {
                 Ok(path) => Ok((folder, path)),
                 Err(error) => {

@@ -178,7 +178,7 @@ pub(crate) fn open_recording_writers(
     let mut writers = Vec::new();
     for (name, header) in checked {
         let mut destination = open_destination(name, OutputFileFormat::Recording, screen)?;
-        // A recording holds the commands and ConfigMaps of a dump.
+        // A recording includes the commands and ConfigMaps of a dump, which may hold passwords.
         if let OutputDestination::File { is_private, .. } = &mut destination {
             *is_private = !prepared.plan.cluster.dumps.is_empty();
         }

@@ -57,7 +57,8 @@ pub(crate) struct PacingClock {
     /// Whether the clock moves only to the times at which the prompt's background jobs get a turn.
     pub(crate) stops_at_job_turns: bool,
     last_tick: Instant,
-    /// The virtual time that is due, but lies beyond the last such turn.
+    /// The virtual time that `stops_at_job_turns` held back in the last tick. The next tick adds
+    /// it.
     remainder: Span,
     /// The virtual time that is due but has not been simulated yet.
     backlog: Span,

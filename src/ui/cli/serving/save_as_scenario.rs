@@ -224,10 +224,11 @@ pub(super) fn branch_name(file: &str, number: usize) -> String {
     format!("{}-branch-{number}.ron", Path::new(file).with_extension("").display())
 }
 
-/// The file that holds the absolute path of the last session with a name of the user's.
+/// The file that holds the absolute path of the last session that the user named with `--save`.
 const LAST_NAMED_SESSION: &str = ".prova/last-session";
 
-/// Lets [`newest_session`] find a session that is not in `.prova`. Without the record, its name still opens it.
+/// Lets [`newest_session`] find a session that is not in `.prova`. An error is ignored, because the
+/// user can still open the session by its name.
 pub(super) fn remember_named_session(file: &str) {
     if let Ok(path) = std::path::absolute(file) {
         let record = locate(LAST_NAMED_SESSION);

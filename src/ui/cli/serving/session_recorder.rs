@@ -28,7 +28,8 @@ pub(crate) struct SessionRecorder {
     is_resumed: bool,
     /// Whether a command has moved the clock of a resumed session. Time that passes by itself is no change.
     has_moved_clock: bool,
-    /// Stays true after the user has undone every change, because the file must follow that too.
+    /// Whether the session has ever had a change. It stays true after the user has undone every
+    /// change, because the file must then be rewritten without them.
     has_been_changed: bool,
 }
 

@@ -204,7 +204,8 @@ impl ShellDriver {
                     Some(line) => {
                         drop(self.workstation.enter_line(line.trim_end_matches(['\r', '\n'])))
                     }
-                    // The end of the input would run an open here-document without its rest.
+                    // Stop here, because ending the input would run a command with a truncated
+                    // here-document.
                     None if stdin_refusal(screen.lang).is_some() => return CliExit::Invalid,
                     None => self.workstation.end_input(),
                 },

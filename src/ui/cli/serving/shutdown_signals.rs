@@ -18,8 +18,8 @@ pub(crate) fn catch_signals() -> Arc<AtomicBool> {
     flag
 }
 
-/// Like [`catch_signals`], but no number of Ctrl-C exits. A terminal in raw mode reads Ctrl-C as a key, so there
-/// the signal comes only while an editor has the terminal.
+/// Like [`catch_signals`], but a second Ctrl-C does not exit. A terminal in raw mode reads Ctrl-C
+/// as a key, so SIGINT arrives only while an editor has the terminal.
 pub(crate) fn catch_signals_around_editor() -> Arc<AtomicBool> {
     let flag = Arc::new(AtomicBool::new(false));
     set_on_signals(&flag);

@@ -56,8 +56,8 @@ impl TerminalGuard {
     #[cfg(unix)]
     pub(crate) fn suspend(&self) -> std::io::Result<()> {
         restore_terminal();
-        // As the terminal would, stop the whole process group. A shell takes the terminal back only when a
-        // script that has started Prova has stopped too.
+        // Stop the whole process group, as Ctrl-Z does. If a script started Prova, the user's shell
+        // takes the terminal back only when that script has stopped too.
         rustix::process::kill_current_process_group(rustix::process::Signal::TSTP)?;
         self.enter()
     }

@@ -316,13 +316,14 @@ fn without_numbering(name: &str) -> String {
 }
 
 pub(crate) fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
-    // Lists that were joined keep their byte order marks.
+    // A list that was concatenated from several files can have byte order marks in the middle.
     let text = text.replace("\r\n", "\n").replace(['\u{feff}', '\u{200b}', '\u{1a}'], "");
     let mut builder = csv::ReaderBuilder::new();
     builder.delimiter(delimiter).has_headers(false).flexible(true);
 
     let mut rows = Vec::new();
-    // Records of any length are allowed, and text in memory gives no other error.
+    // `flatten` drops no row: the reader accepts any number of cells, and reading a string cannot
+    // fail otherwise.
     for record in builder.from_reader(text.as_bytes()).records().flatten() {
         let Some(position) = record.position() else { continue };
         // The position is before the blank lines that the reader has skipped.

@@ -83,7 +83,8 @@ impl Scan {
     }
 
     fn start_cell(&mut self, element: &BytesStart<'_>) -> Result<(), WorkbookError> {
-        // The empty cells before this one are expanded now.
+        // `calamine` expands a run of empty cells only if another cell follows it, so count the
+        // previous run now.
         if !self.is_filled {
             self.expanded_cells += self.column_repeats;
         }

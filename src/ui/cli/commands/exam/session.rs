@@ -290,7 +290,7 @@ impl ShellHost for ExamSession {
         let had_job = self.shell.workstation.has_unfinished_job()
             && !self.shell.workstation.has_background_wait_expired();
         let answer = self.save_or_defer().and_then(|()| self.run_exam_command(line));
-        // Another part, or a reset, has a new shell.
+        // Switching to another part, or a reset, replaces the shell and so ends its jobs.
         if had_job && !self.shell.workstation.has_unfinished_job() {
             self.shell.workstation.note(ShellText::JobUnfinished.text(self.lang));
         }

@@ -32,7 +32,8 @@ fn copy_name(code: ExamCode) -> String {
     format!("exams/{}", code.file_name())
 }
 
-/// The copy that this workspace continues from and saves to. A folder that somebody else began has none.
+/// The path of the exam's copy in the user's data directory. `None` in a folder that this user did
+/// not begin, such as a hand-in.
 fn copy_path(code: ExamCode) -> Option<PathBuf> {
     user_data::shared_copy_path(&copy_name(code))
 }
@@ -41,13 +42,15 @@ fn read_exam(path: &Path, code: ExamCode) -> Option<ExamFile> {
     ExamFile::parse(&read_text_file::read(path).ok()?).ok().filter(|file| file.code() == code)
 }
 
-/// A new exam file. If this user has begun the exam elsewhere, its time runs from then.
+/// Creates an exam file. If this user has already begun the exam in another folder, it keeps that
+/// start time.
 pub(super) fn start(code: ExamCode) -> ExamFile {
     let copy = user_data::user_copy_path(&copy_name(code)).and_then(|path| read_exam(&path, code));
     ExamFile::start(code, copy.map_or_else(unix_now, |copy| copy.started()))
 }
 
-/// The warning that the user's copy has work which `file` lacks, and that this folder does not take it.
+/// Returns a warning if the copy in the user's data directory has work that `file` lacks, and this
+/// folder does not use that copy.
 pub(super) fn unused_copy_warning(file: &ExamFile, lang: Lang) -> Option<String> {
     let code = file.code();
     let path = user_data::user_copy_path(&copy_name(code))?;
@@ -152,7 +155,8 @@ pub(super) fn update<T>(
     } else if !Path::new(&name).exists()
         && let Some(path) = user_data::user_copy_path(&copy_name(file.code()))
     {
-        // This user begins the exam, and deleting the file must not restart its time.
+        // Record the start time in the user's data directory, so that deleting the exam file does
+        // not restart the clock.
         let _ = atomic_write::create_new_file(&path, text.as_bytes());
     }
     atomic_write::replace_file(Path::new(&name), text.as_bytes()).map_err(describe)?;

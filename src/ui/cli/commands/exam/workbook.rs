@@ -20,7 +20,7 @@ use super::ods_scan::scan_ods_content;
 pub(super) const MAX_BYTES: usize = 32 << 20;
 /// The limit on the cells of all sheets, including the empty ones between others.
 pub(super) const MAX_CELLS: usize = 2_000_000;
-/// A spreadsheet keeps 15 digits of a number.
+/// A spreadsheet keeps only 15 significant digits, so a number of this size or more may be rounded.
 const FIRST_ROUNDED_NUMBER: f64 = 1e15;
 const ODS_CONTENT: &str = "content.xml";
 
@@ -147,7 +147,8 @@ fn read_ods(bytes: &[u8], content: &[u8]) -> Result<Vec<SheetCells>, WorkbookErr
 fn read_xlsx(bytes: &[u8]) -> Result<Vec<SheetCells>, WorkbookError> {
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let mut sheets = Vec::new();
-    // Cells can share one text, and sheets one file, so the size of the files bounds neither.
+    // Many cells can refer to one shared string, and many sheets to one file, so the unpacked size
+    // does not limit the amount of text.
     let mut bytes_left = MAX_BYTES;
     for sheet in workbook.sheets_metadata().to_vec().into_iter().filter(is_shown) {
         let mut reader = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
@@ -171,7 +172,8 @@ fn read_xlsx(bytes: &[u8]) -> Result<Vec<SheetCells>, WorkbookError> {
         }
         drop(reader);
 
-        // A program that only writes workbooks leaves it to the spreadsheet to compute the formulas.
+        // A library that generates workbooks stores formulas without their results. Refuse such a
+        // cell instead of reading it as empty.
         let mut reader = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
         while !without_value.is_empty()
             && let Some(cell) = reader.next_formula().map_err(damaged)?
@@ -189,7 +191,7 @@ fn read_xlsx(bytes: &[u8]) -> Result<Vec<SheetCells>, WorkbookError> {
 /// A cell as a spreadsheet writes it to CSV. `digits` is the width to which its format pads a number with zeros.
 fn cell_text(value: &Data, digits: usize) -> String {
     match value {
-        // The class list refuses an ID with an exponent as rounded.
+        // Write an exponent, so that the class list's checks recognize the ID as rounded.
         Data::Float(number) if *number >= FIRST_ROUNDED_NUMBER => {
             format!("{number:E}").replace('E', "E+")
         }
@@ -197,7 +199,7 @@ fn cell_text(value: &Data, digits: usize) -> String {
             let number = value.to_string();
             "0".repeat(digits.saturating_sub(number.len())) + &number
         }
-        // The stored number of days would pass for an ID.
+        // A date is stored as a number of days, which would be mistaken for an ID.
         Data::DateTime(time) => {
             let (year, month, day, ..) = time.to_ymd_hms_milli();
             format!("{year:04}-{month:02}-{day:02}")

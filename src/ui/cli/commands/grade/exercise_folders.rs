@@ -89,7 +89,7 @@ fn is_unknown_exercise(submissions: &Submissions, folder: &str, ids: &[&str]) ->
     let is_in_workspace = file_name(parent(folder)) == WORKSPACE_DIR;
     let has_revision = submissions.find(folder, FINGERPRINT_FILE).is_some();
     if !has_form_of_id(name) {
-        // A renamed copy of a practice incident has a revision too.
+        // Exclude a renamed copy of a practice incident, which also has a revision file.
         let is_incident = submissions.find(folder, incident_journal::FILE).is_some();
         return is_in_workspace && has_revision && !is_incident;
     }

@@ -187,8 +187,8 @@ impl StudentGrader<'_> {
         grade
     }
 
-    /// A copy that passes and may be later than the first one, which counts. Only the teacher can tell whether it
-    /// is the student's answer.
+    /// Finds a copy that passes and may have been saved after the graded one, which is the first.
+    /// Only the teacher can tell which of them is the student's answer.
     fn find_later_pass<'c>(&self, copies: &[&'c str], exercise: &Exercise) -> Option<&'c str> {
         let (graded, others) = copies.split_first()?;
         others.iter().copied().find(|other| {

@@ -171,8 +171,8 @@ impl FolderListing<'_> {
         Ok(())
     }
 
-    /// Whether a link leads to a folder within its student's folder. Exam files need no
-    /// folder for each student, so none of their links is followed.
+    /// Whether a symbolic link leads to a folder within its student's folder. In an exam no link is
+    /// followed, because exam files need not be in a folder for each student.
     fn may_follow(&self, link: &Path, path: &str) -> bool {
         let student = self.root.join(path.split('/').next().unwrap_or(path));
         let (Ok(target), Ok(student)) = (link.canonicalize(), student.canonicalize()) else {
