@@ -75,8 +75,8 @@ pub(super) fn host_name(path: &str) -> Option<&str> {
     if path == HOME { Some(".") } else { path.strip_prefix(HOME)?.strip_prefix('/') }
 }
 
-/// Decodes a script like a manifest, because users write both in the same editor. A script with invalid bytes is
-/// refused, because it would write other letters than its author's.
+/// Decodes a script like a manifest, because users write both in the same editor. A script with
+/// invalid bytes is refused, because replacing them would change the text that it writes.
 pub(super) fn decode_script(bytes: &[u8], lang: Lang) -> DecodedScript {
     let decoded = decode(bytes.to_vec());
     let refusal = decoded
@@ -130,7 +130,7 @@ impl Workstation {
         files
     }
 
-    /// Gives the session one of an earlier shell's [`Workstation::files_outside_folder`].
+    /// Restores a file that [`Workstation::files_outside_folder`] returned in an earlier shell.
     pub fn restore_file(&mut self, path: &str, text: &str) {
         // The error is ignored, because the earlier shell could write the same file.
         let _ = self.files.write(path, text.as_bytes(), SimTime::ZERO);

@@ -237,7 +237,7 @@ impl Workstation {
         }
         let advice = (is_refused("etcdctl") && !self.is_incident)
             .then(|| format!("[prova] {}\n", ShellText::UseEtcdctlAtPrompt.text(self.lang)));
-        // A pod's terminal has one stream for both outputs.
+        // A pod's terminal merges stderr into stdout, so the refusals to translate are in stdout.
         if process.has_remote_terminal
             && let Ok(text) = std::str::from_utf8(&stdout)
         {

@@ -414,7 +414,8 @@ impl Workstation {
     /// change the virtual time.
     pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
         timeline.set_extensible(self.can_extend_run);
-        // A server's client may have left one, which is not about this shell's commands.
+        // Discard a blocked write from a client of the API server, so that it is not reported for
+        // this shell.
         timeline.take_blocked_write();
         let is_blocked =
             (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));

@@ -82,8 +82,8 @@ pub(super) fn translate_kubectl(stderr: &str, is_incident: bool, lang: Lang) -> 
     translate_pod_refusals(stderr, lang).split_inclusive('\n').map(translate).collect()
 }
 
-/// Translates a container's message that a program is not simulated. A container knows no language, because its
-/// output is part of the run.
+/// Translates a container's message that a program is not simulated. The container always writes it
+/// in English, because its output is part of the run and must not depend on the language.
 pub(super) fn translate_pod_refusals(output: &str, lang: Lang) -> String {
     let translate = |line: &str| {
         let (before, rest) = line.split_once("[prova] the program ")?;

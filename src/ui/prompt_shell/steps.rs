@@ -46,7 +46,7 @@ impl Workstation {
         if self.is_incident {
             Err(Turn::Fail(1, IncidentText::OnlyKubectl.text(self.lang).to_owned()))
         } else if timeline.admit_write(false).is_err() {
-            // `limit_writes` says why.
+            // Print nothing here, because `limit_writes` reports why the write was refused.
             Err(Turn::Exit(1))
         } else {
             Ok(())

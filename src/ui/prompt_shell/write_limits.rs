@@ -12,7 +12,8 @@ use super::{Status, Workstation};
 /// In a long session, a line or its background jobs count as a loop after this many writes.
 const MAX_WRITES_IN_LONG_SESSION: u32 = 100;
 
-/// What has happened since the last line of input.
+/// The writes that count toward the loop limit since the last line of input, and whether the end of
+/// the run was reported since then.
 #[derive(Debug, Default)]
 pub(super) struct LineWrites {
     foreground: u32,

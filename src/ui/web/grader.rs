@@ -100,7 +100,8 @@ impl IncrementalGrader {
         app.news(GradingUpdate::Judging);
         self.is_uncounted |= is_saved;
         self.has_work = has_work(exercise, store);
-        // A stored answer implies a check, because checking stores it. A journal does not: every command stores it.
+        // An answer is stored only when it is checked, so stored work implies a check. An
+        // incident's journal is stored after every command, so it implies none.
         let was_checked =
             if exercise.incident.is_some() { self.is_requested } else { self.has_work };
         self.is_requested = is_saved || was_checked;

@@ -25,7 +25,7 @@ impl BrowserHost {
         }
     }
 
-    /// Puts the commands of another history that this one lacks before its own.
+    /// Merges an imported history. Its commands that the prompt lacks become the oldest entries.
     pub(crate) fn merge_history(&mut self, text: &str) {
         let (mut merged, entered) = (parse(text), self.app.prompt_history());
         merged.retain(|entry| !entered.contains(entry));

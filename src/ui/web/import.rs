@@ -156,7 +156,7 @@ impl BrowserHost {
             }
             return None;
         }
-        // Prova wrote these itself, and they describe the answer that stays.
+        // Prova generates these files, so keep only the version that belongs to the chosen answer.
         if exercise_of(name).is_some() && [TASK_FILE, FINGERPRINT_FILE].contains(&file_name(name)) {
             if is_preferred {
                 self.adopt_import(name, text);

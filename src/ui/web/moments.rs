@@ -256,8 +256,8 @@ impl BrowserHost {
         exercise.or_else(|| self.app.current_chapter_id().map(|id| format!("lesson={id}")))
     }
 
-    /// The address of a run. That of a stored session holds none of the user's manifests or commands, which so
-    /// stay out of the browser's history.
+    /// The URL fragment for the open run. For a stored session it holds only the ID and the
+    /// position, which keeps the user's manifests and commands out of the browser's history.
     fn run_fragment(&self) -> Option<String> {
         let branch = self.app.current_branch()?;
         if let Some(id) = self.session_id() {

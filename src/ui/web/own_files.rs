@@ -60,7 +60,8 @@ impl BrowserHost {
         self.outputs.push(PageCommand::FileNotStored { text: reason.fill(self.lang(), &args) });
     }
 
-    /// Gives the shell the stored text of a file that it has written itself, and so no longer reads.
+    /// Updates the shell's copy of a file from the store. The shell keeps its own copy of each file
+    /// that it has written, which would hide the new text.
     pub(crate) fn update_prompt_copy(&mut self, name: &str) {
         if let Some(text) = self.store.text(&stored_path(DASHBOARD_FOLDER, name))
             && self.prompt_files.contains_key(name)
@@ -83,7 +84,8 @@ impl BrowserHost {
                 self.store.remove(&path);
                 continue;
             };
-            // No size limit applies, because no other copy exists. If the browser refuses it, Export has it.
+            // No size limit applies, because no other copy exists. If the browser's storage refuses
+            // the file, an export still includes it.
             let Ok(text) = str::from_utf8(&bytes) else {
                 self.warn_of_unstored_file(&name, WebMessage::FileNotStored);
                 continue;

@@ -37,12 +37,13 @@ const LAST_STEP_DELAY: Span = Span::secs(1);
 #[derive(Debug, Default, Deserialize, Serialize)]
 #[serde(default)]
 struct SessionIndex {
-    /// Names the session in an address. File names repeat between browsers.
+    /// Identifies the session in a URL. The file name cannot, because another browser may use it
+    /// for a different session.
     id: String,
     title: String,
     /// The file name of the scenario.
     scenario: String,
-    /// The current branch has no text here.
+    /// All branches. The text of the current one is empty here, because it is the file's scenario.
     branches: Vec<BranchSource>,
     selection: BranchSelection,
     at: Option<String>,
@@ -61,7 +62,7 @@ pub(crate) struct OpenSession {
     id: String,
     /// What was last stored, or found too large.
     state: Option<RunState>,
-    /// Whether it was stored during a seek, and so not with the position at which that ends.
+    /// Whether it was stored during a seek, and so must be stored again with the final position.
     was_seeking: bool,
     is_too_large: bool,
 }
@@ -123,7 +124,8 @@ impl BrowserHost {
     pub(crate) fn autosave_session(&mut self) {
         let Some(state) = self.run_state() else { return };
         if self.open_session_of_run().is_none() {
-            // An exercise and a lesson open several branches by themselves.
+            // Exercises and lessons open several branches automatically, which is no change by the
+            // user.
             let has_forked = state.0.len() > 1 && !self.is_in_course();
             if self.app.done().is_none() && !has_forked {
                 return;
@@ -273,7 +275,7 @@ impl BrowserHost {
             self.app.seek(at, step);
         }
 
-        // A kept version stays as it is, and goes on as a new session.
+        // A kept version is never overwritten, so its changes go to a new session.
         let (name, id) = match kept_version_of(&name) {
             Some(_) => (self.store.unused_name(SESSION_STEM, ".ron"), fingerprint(&stored)),
             None => (name, index.id.clone()),
@@ -297,7 +299,8 @@ impl BrowserHost {
             return;
         }
         if self.is_in_course() || self.store.text(name).is_none() {
-            // The next change here goes to a file of its own.
+            // Start a new session, so that the next change in this tab does not overwrite the other
+            // tab's file.
             let state = self.run_state();
             self.begin_session();
             self.session.iter_mut().for_each(|session| session.state.clone_from(&state));

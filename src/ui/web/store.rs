@@ -160,7 +160,7 @@ impl BrowserStore {
         version
     }
 
-    /// Stores a file, and keeps another text that it had.
+    /// Stores a file. If it had a different text, that is saved as a kept version.
     pub(crate) fn replace_and_keep(&mut self, name: &str, text: &str) {
         if let Some(old) = self.user_text(name).filter(|old| *old != text).map(str::to_owned) {
             self.keep_version(name, REPLACED_SUFFIX, &old);

@@ -38,7 +38,8 @@ pub(crate) fn kept_version_of(name: &str) -> Option<&str> {
     [REPLACED_SUFFIX, IMPORTED_SUFFIX].iter().find_map(|suffix| unnumbered.strip_suffix(suffix))
 }
 
-/// Ends the stored name of a user's file that would otherwise be taken for a kept version.
+/// The character that is appended to the stored name of a user's file, such as `a.eski`, that would
+/// otherwise be mistaken for a kept version.
 const NAME_ESCAPE: char = '~';
 
 fn needs_escape(name: &str) -> bool {
@@ -100,7 +101,8 @@ impl BrowserStore {
         }
     }
 
-    /// The names of the files that `prova grade` reads. Any other file could draw a remark from it.
+    /// The names of the files that `prova grade` reads. It may add a remark about any other file in
+    /// a hand-in.
     pub(crate) fn answer_names(&self) -> Vec<String> {
         let mut answers = Vec::new();
         let mut loaded: Option<(&str, Option<Exercise>)> = None;

@@ -145,7 +145,8 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
             seat.ballots.extend(voters_without_process(cx).iter().map(|_| VoteMark::Missing));
         } else if is_recent && election.phase.winner == Some(index) && !seat.standing.is_down() {
             seat.ballots = voters.iter().map(|voter| winner_mark(&picture.rows, *voter)).collect();
-            // A voter without a process has no seat, and may have been added only after the election.
+            // Use the number of voters at the time of the win. A voter without a process is not in
+            // `voters`, and may have been added after the election.
             let win = picture.rows.iter().rfind(|row| row.step == ElectionStep::Won);
             let victory =
                 win.and_then(|row| cx.seen.elections.victory(row.at, member.node().term()));

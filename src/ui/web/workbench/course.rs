@@ -78,7 +78,7 @@ impl Workbench {
     pub(super) fn recheck_repair(&mut self) {
         let host = &mut self.host;
         let was_repaired = host.app.graded_work().is_some_and(|(report, _)| report.passed());
-        // A pass stops the running command, so grading waits for it.
+        // A passing verdict stops the running command, so grade only once the shell is idle.
         let is_due = was_repaired && host.app.is_verdict_outdated() && host.app.is_shell_idle();
         if let Some(exercise) = &host.grader.exercise
             && is_due

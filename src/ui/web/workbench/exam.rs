@@ -112,7 +112,8 @@ impl Workbench {
         (seconds > 0).then(|| seconds.saturating_mul(1_000))
     }
 
-    /// A part other than the open one that has commands, but no known result. It waits for a running command.
+    /// The next part to grade in the background: one that has commands but no known result, other
+    /// than the open part. `None` while a command or the grader is running.
     pub(super) fn next_unchecked_part(&self) -> Option<usize> {
         let OpenExam { file, part: open, .. } = self.open.exam.as_ref()?;
         if !self.host.app.is_shell_idle() || self.host.grader.is_awaited() {

@@ -221,7 +221,8 @@ impl Workbench {
                 self.greet();
             }
         } else if let Some(work) = self.open.saved.clone().filter(|_| self.open.is_following) {
-            // After a reload, the grader may go on to a seed that fails. A check by the student starts afresh.
+            // After a reload, the grader may reopen the run with a seed that fails, so repeat the
+            // stored steps on it. A check that the student requests starts without them.
             self.restore_experiments(&work);
         }
         if self.is_changed() && matches!(self.open.source, Source::Exercise) {

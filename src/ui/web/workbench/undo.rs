@@ -45,7 +45,7 @@ impl Workbench {
         open.discarded.push(DiscardedSteps { kept, steps, undo_counts: open.undo_counts.clone() });
         open.undo_counts.retain(|count| *count < kept);
         open.undo_counts.push(kept);
-        // The message names Undo, and an exercise has no such button.
+        // The message refers to the Undo button, which an exercise does not have.
         if self.host.app.current_exercise_id().is_none() {
             self.host.show_message(WebMessage::Discarded.text(self.host.lang()).to_owned(), false);
         }

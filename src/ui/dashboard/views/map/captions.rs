@@ -305,7 +305,8 @@ fn application_caption(
     Some(match finding.condition {
         Condition::CreationRejected => {
             let shortage = super::missing_pods::replica_shortage(cx, finding)?;
-            // The rejection is no problem any more once the object behind it has changed.
+            // Once the object that caused the rejection has changed, the finding is `InProgress`
+            // and no longer a problem, because the controller's next retry may succeed.
             let key = if finding.level == FindingLevel::InProgress {
                 PictureHeadline::ShortUntilRetry
             } else if shortage.quota.is_some() {

@@ -82,8 +82,9 @@ fn commands_before<'s>(
     })
 }
 
-/// Whether a drain of the pod's node had begun at the fact, and the node was still cordoned. The prompt and real
-/// clients are recorded as requests, so their drain is seen by its eviction.
+/// Whether the pod's node was cordoned and being drained at the time of the fact. The commands of
+/// the prompt and of real clients are recorded only as API requests, so an eviction of the pod also
+/// counts as a drain.
 fn is_drained(cx: &ViewContext<'_>, id: FactId, pod: &Pod) -> bool {
     let node = pod.spec.node_name.as_str();
     let object = object_at(cx, Kind::Node, &ObjectKey::new("", node), id);

@@ -306,8 +306,9 @@ pub(super) fn describe_fault(
         .to_owned()
 }
 
-/// Returns the note of the scenario step that began a partition. When several begin at once, those
-/// of steps are recorded first, in step order.
+/// Returns the note of the scenario step that began a partition. If several partitions begin at
+/// once, the facts of the scenario's steps come first and in step order, so the fact's position
+/// identifies its step.
 fn partition_note<'s>(cx: &ViewContext<'s>, id: FactId, fact: &Fact) -> Option<&'s str> {
     let before = (0..id.0).rev().map_while(|id| cx.seen.facts.get(FactId(id)));
     let before = before.take_while(|before| before.at == fact.at);

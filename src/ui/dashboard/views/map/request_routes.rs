@@ -109,8 +109,8 @@ fn client_route(
     // waiting.
     let will_fail = hops.len() > 1 && traffic.rate() > 0 && hops.iter().any(|(_, is_up)| !is_up);
     let state = if will_fail { ElementState::Lost } else { client_state(cx, traffic) };
-    // Some requests fail at the first Service whenever one of its nodes is down. That is where the route breaks only
-    // if none of its pods answers.
+    // Some requests fail at the first Service whenever one of its nodes is down, so the route is
+    // shown as broken there only if none of its pods answers.
     let failed = furthest_failure(cx, &client.name, &services)
         .filter(|hop| *hop > 0 || is_unresponsive(cx, &client.service, down));
     let first_down = hops.iter().position(|(_, is_up)| !is_up);
@@ -131,7 +131,8 @@ fn client_route(
     }
 }
 
-/// The furthest of `services` at which the client has just lost a request, or else the one of its last loss.
+/// The index of the furthest of `services` at which the client has recently lost a request. Without
+/// a recent loss, the index of the Service of its last loss.
 fn furthest_failure(cx: &ViewContext<'_>, client: &Str, services: &[&ObjectKey]) -> Option<usize> {
     let hop = |request: &RequestNote| services.iter().position(|key| request.told_of() == *key);
     let recent = facts_before(cx, end_of_facts(cx))
