@@ -52,7 +52,9 @@ fn shutdown_is_not_later_than_the_problem_that_it_began() {
     let scenario = web("shutdown", fields).step(30, r#"shut_down(node: "n1")"#);
     let args = ["explain", "node/n1"];
     assert_eq!(scenario.blamed(&args), [30]);
-    assert!(!scenario.text(&args).contains("came after the problem"));
+    let text = scenario.text(&args);
+    assert!(!text.contains("came after the problem") && !text.contains("later:"), "{text}");
+    assert!(text.contains("node-monitor-grace-period"), "{text}");
 }
 
 #[test]

@@ -18,7 +18,7 @@ use crate::api::{EndpointSlice, Event, EventType, Kind, Node, Object, ObjectKey,
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::observe::{FactId, ObjectChange};
 use crate::story::progress_of;
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
 use super::explainer::{Explainer, versions};
 use super::wait_limits::MAX_UNEXPLAINED_DELAY;
@@ -212,6 +212,18 @@ impl Explainer<'_> {
             .collect()
     }
 
+    /// The time of the step behind a fact. A shutdown turns its machine off only after the pods have ended.
+    fn step_time(&self, fact: FactId) -> SimTime {
+        let Some(Note::Fault { kind: FaultKind::Off, actors: stopped, .. }) = self.note(fact)
+        else {
+            return self.time_of(fact);
+        };
+        let shutdown = self.latest_note(fact, |note| {
+            matches!(note, Note::Fault { kind: FaultKind::ShutDown, actors, .. } if actors == stopped)
+        });
+        self.time_of(shutdown.unwrap_or(fact))
+    }
+
     /// The step with which the causal chain of a fact ends.
     pub(super) fn root_step(&self, fact: FactId) -> Option<FactId> {
         self.steps_in(&self.chain(fact, false)).last().map(|link| link.fact)
@@ -225,7 +237,7 @@ impl Explainer<'_> {
         let episode = || self.episode_start(finding?, self.now);
         let origin = steps
             .iter()
-            .map(|step| step.at)
+            .map(|step| self.step_time(step.fact))
             .min()
             .and_then(|first| episode().filter(|episode| episode.precedes(first))?.fact);
         let Some(origin) = origin else { return chain };
