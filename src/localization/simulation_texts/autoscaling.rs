@@ -53,7 +53,7 @@ crate::texts! {
         Value { tr: "{metric} ölçümü {value}; hedef {target}", en: "{metric} was {value}; the target is {target}" },
         OtherWorkloads { tr: "{target} seçicisi ({selector}) başka podlara da uyuyor; ölçekleyici onları da ölçüyor: {names}", en: "the selector of {target} ({selector}) also matches the pods of {names}, and the autoscaler measures them too" },
         Load { tr: "yük: saniyede {rate} istek", en: "the load was {rate} requests per second" },
-        LoadRose { tr: "yük arttı: {since} anında saniyede {before} istek geliyordu; bu sayı {rate} oldu", en: "the load rose from {before} requests per second at {since} to {rate}" },
-        LoadFell { tr: "yük azaldı: {since} anında saniyede {before} istek geliyordu; bu sayı {rate} oldu", en: "the load fell from {before} requests per second at {since} to {rate}" },
+        LoadRose { tr: "yük arttı: saniyede {before} istek gelirken bu sayı {since} anından başlayarak {rate} oldu", en: "the load rose from {before} to {rate} requests per second, starting at {since}" },
+        LoadFell { tr: "yük azaldı: saniyede {before} istek gelirken bu sayı {since} anından başlayarak {rate} oldu", en: "the load fell from {before} to {rate} requests per second, starting at {since}" },
     }
 }

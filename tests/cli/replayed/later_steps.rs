@@ -197,6 +197,49 @@ fn autoscaler_is_in_the_diagnosis_of_an_expectation_on_the_number_of_its_pods() 
 }
 
 #[test]
+fn autoscaler_is_named_once_and_with_its_reason() {
+    let rows = [
+        (85, r#"requests(p99_at_most: "50ms")"#, true),
+        (5, "requests(pods_at_least: 3)", true),
+        // The overload of the pods already leads to the autoscaler.
+        (130, r#"eventually(that: ready("deployment/web", 4), from: "40s", within: "60s")"#, false),
+    ];
+    for (rate, expectation, has_own_line) in rows {
+        let text = autoscaled("capped-autoscaler", rate, &[], expectation)
+            .step(20, &kubectl(r#"patch hpa web -p '{"spec":{"maxReplicas":2}}'"#))
+            .text(&["run", "-q"]);
+        assert!(text.contains("because horizontalpodautoscaler/web computes"), "{text}");
+        assert_eq!(text.contains("keeps deployment/web at 2 pods"), has_own_line, "{text}");
+    }
+}
+
+#[test]
+fn rise_of_the_load_is_dated_by_its_step() {
+    let scenario =
+        autoscaled("load-step", 5, &[], "").step(90, r#"load_change("users", constant(40))"#);
+    let text = scenario.text(&["explain"]);
+    assert!(text.contains("from 5 to 40 requests per second, starting at 90 s"), "{text}");
+}
+
+#[test]
+fn client_is_explained_with_its_latency_once_a_fault_has_slowed_requests() {
+    let scenario = web("slow-client", &format!(r#"until: "1m", {USERS}"#))
+        .step(30, r#"slow_app("deployment/web", by: "300ms")"#);
+    assert!(!scenario.text(&["explain", "users", "--at", "25s"]).contains("latency"));
+    let text = scenario.text(&["explain", "users"]);
+    assert!(text.contains("; latency: median 3"), "{text}");
+}
+
+#[test]
+fn failed_command_is_not_counted_as_an_object() {
+    let scenario = web("failed-command", r#"until: "1m""#).step(20, &kubectl("delete pod absent"));
+    let text = scenario.text(&["run"]);
+    assert!(text.contains("Verdict: 1 command failed"), "{text}");
+    let text = scenario.step(30, &kubectl("run bad --image=busybox:1.36 -- false")).text(&["run"]);
+    assert!(text.contains("Verdict: 1 object was refused or is down"), "{text}");
+}
+
+#[test]
 fn external_etcd_is_advised_only_where_it_would_part_the_sides() {
     let rows = [
         ("control_planes: 1, etcd: 1", "apiserver(1)", true),

@@ -231,10 +231,13 @@ fn load_change(
         return None;
     }
     let (start, before) = load.find_notable_trend_start(since, end, is_upward)?;
+    // `start` is the last whole second with the old rate, which is one second before a jump.
+    let is_jump = load.total_rate(start + Span::millis(999)) == before;
+    let began = if is_jump { start + Span::secs(1) } else { start };
     let args = [
         ("rate", ValueUnit::Rate.format_value(lang, load.total_rate(end))),
         ("before", ValueUnit::Rate.format_value(lang, before)),
-        ("since", number_format::compact_duration(lang, start.since(SimTime::ZERO))),
+        ("since", number_format::compact_duration(lang, began.since(SimTime::ZERO))),
     ];
     let key = if is_upward { ScalingCauseText::LoadRose } else { ScalingCauseText::LoadFell };
     let text = key.fill(lang, &args) + &client_shares(load, end, lang);

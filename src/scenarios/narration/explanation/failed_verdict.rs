@@ -17,7 +17,7 @@ use crate::verdict::{describe_cause, failures_to_diagnose};
 use crate::wire::Note;
 
 use super::explainer::Explainer;
-use super::{Explanation, Finding, FindingLevel, Subject, explain};
+use super::{Explanation, Finding, FindingLevel, Subject, explain, flatten};
 
 /// The maximum number of subjects to explain. A verdict may have thousands of reasons, which usually share a
 /// cause.
@@ -71,6 +71,10 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
     first.diagnosis.extend(explanations.flat_map(|explanation| explanation.diagnosis));
     first.diagnosis.truncate(MAX_SUBJECTS);
     for autoscaler in autoscalers_behind(run, report, lang) {
+        let others = first.diagnosis.iter().filter(|finding| finding.object != autoscaler.object);
+        if flatten(others).iter().any(|(_, reason)| reason.object == autoscaler.object) {
+            continue;
+        }
         // The new finding includes whatever the diagnosis has said about that autoscaler.
         first.diagnosis.retain(|finding| finding.object != autoscaler.object);
         first.diagnosis.push(autoscaler);

@@ -7,6 +7,7 @@ use crate::autoscaling::{decision_history, scale_target};
 use crate::cluster::ElectionGroup;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
+use crate::traffic::TrafficClient;
 
 use super::{Args, Explainer, Finding, name};
 
@@ -59,7 +60,14 @@ impl<'r> Explainer<'r> {
         expectation: &Expectation,
         object: Option<(Kind, ObjectKey)>,
     ) -> Option<Finding> {
-        let object = object.or_else(|| counted_service(predicate_of(expectation)?))?;
+        let object = if let Expectation::Requests(spec) = expectation {
+            let name = spec.traffic.as_ref().map(|name| name.value.as_str());
+            let mut clients = self.run.sim().world().clients().iter().map(TrafficClient::client);
+            let client = clients.find(|client| name.is_none_or(|name| client.name == name))?;
+            (Kind::Service, client.service.clone())
+        } else {
+            object.or_else(|| counted_service(predicate_of(expectation)?))?
+        };
         let (kind, key) = &object;
         if *kind == Kind::HorizontalPodAutoscaler {
             return self.kept_replicas(self.get(&key.namespace, &key.name)?);
@@ -71,8 +79,12 @@ impl<'r> Explainer<'r> {
 
         let replicas = self.model.get(workload.0, &workload.1)?.replicas()?;
         let is_well = self.object_problem(workload.0, &workload.1).is_none();
-        depends_on_replicas(predicate_of(expectation)?, replicas, is_well)
-            .then(|| self.kept_replicas(scaler))?
+        let is_behind = if let Expectation::Requests(spec) = expectation {
+            spec.pods_at_least? > u64::try_from(replicas).ok()?
+        } else {
+            depends_on_replicas(predicate_of(expectation)?, replicas, is_well)
+        };
+        is_behind.then(|| self.kept_replicas(scaler))?
     }
 
     /// The autoscaler of a workload, if it has never added a pod.

@@ -9,7 +9,7 @@ use crate::api::{Kind, LabelSelector, Object, ObjectKey, Pod, Service, Str};
 use crate::client_names::client_name;
 use crate::fact_sentence::loss_reason_text;
 use crate::kernel::{SimTime, Span};
-use crate::number_format::format_count;
+use crate::number_format::{format_count, format_span};
 use crate::observe::{FactId, loss_reason_name};
 pub(super) use crate::runner::RECENT_LOSS;
 use crate::runner::client_losses;
@@ -17,10 +17,10 @@ use crate::runtime::MissingAddress;
 use crate::simulation_texts::diagnosis::RequestDiagnosis;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::traffic::TrafficClient;
-use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;
 use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 use crate::wire::request_failure::FailureReason;
+use crate::wire::{FaultKind, Note};
 
 use super::explainer::format_selector;
 use super::services::{ingress_rules, own_labels};
@@ -88,6 +88,18 @@ impl<'r> Explainer<'r> {
             ("why", &reason.unwrap_or_default()),
         ];
         self.remark(if counts.lost() == 0 { RequestDiagnosis::NoneLost } else { key }, args)
+    }
+
+    /// The latency of a client's answers so far, if there has been a fault that slows requests.
+    fn latency_clause(&self, client: &Str) -> Option<String> {
+        self.latest_note(self.end(), |note| {
+            matches!(note, Note::Fault { kind: FaultKind::SlowApp | FaultKind::SlowLink, .. })
+        })?;
+        let latency = &self.observation.metrics.clients.get(client)?.latency;
+        let percentile = |percent| Some(format_span(self.lang, latency.percentile(percent)?));
+        let args: Args<'_> =
+            &[("median", &percentile(50)?), ("tail", &percentile(99)?), ("max", &percentile(100)?)];
+        Some(self.text(RequestDiagnosis::Latency, args))
     }
 
     pub(super) fn client_problem(&self, client: &Str) -> Option<Finding> {
@@ -429,10 +441,9 @@ impl<'r> Explainer<'r> {
         let failures = self
             .last_loss(client)
             .map(|(id, request)| self.pod_failures(id, request, SimTime::ZERO));
-        let mut remarks = vec![
-            self.loss_count(client, RequestDiagnosis::LostEarlier)
-                .because(failures.unwrap_or_default()),
-        ];
+        let mut summary = self.loss_count(client, RequestDiagnosis::LostEarlier);
+        summary.text += &self.latency_clause(client).unwrap_or_default();
+        let mut remarks = vec![summary.because(failures.unwrap_or_default())];
         // Look for the delay in detecting a node failure, because requests to a failed node are lost until
         // the node controller marks it as not ready.
         let detection = self.last_loss(client).and_then(|(loss, _)| {
