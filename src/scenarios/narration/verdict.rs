@@ -51,19 +51,20 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     LeftOutText::Headline.fill(lang, &[("verdict", text), ("count", count.to_string())])
 }
 
+/// Failed commands and unhealthy objects count as implicit expectations.
+const fn is_unnamed(cause: &VerdictCause) -> bool {
+    matches!(
+        cause,
+        VerdictCause::Command(_)
+            | VerdictCause::Drain(_)
+            | VerdictCause::Object(..)
+            | VerdictCause::Past(..)
+            | VerdictCause::Host(_)
+    )
+}
+
 fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
     let verdict = &report.verdict;
-    let is_unnamed = |cause: &VerdictCause| {
-        matches!(
-            cause,
-            VerdictCause::Command(_)
-                | VerdictCause::Drain(_)
-                | VerdictCause::Object(..)
-                | VerdictCause::Past(..)
-                | VerdictCause::Host(_)
-        )
-    };
-    // Failed commands and unhealthy objects count as implicit expectations.
     let unnamed = verdict.reasons.iter().filter(|reason| is_unnamed(&reason.cause)).count();
     let [passed, open] = [VerdictStatus::Passed, VerdictStatus::Inconclusive].map(|status| {
         (0..report.outcomes.len()).filter(|number| verdict.expectation(*number) == status).count()
@@ -92,6 +93,12 @@ fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
             return key.text(lang).to_owned();
         }
     }
+    // Without steps, the only command applies the manifests, and its failure is a refused object.
+    let has_steps = !run.plan().steps.is_empty() || run.actions().iter().next().is_some();
+    let is_command = |reason: &&VerdictReason| {
+        has_steps && matches!(reason.cause, VerdictCause::Command(_) | VerdictCause::Drain(_))
+    };
+    let commands = verdict.reasons.iter().filter(is_command).count();
     let (key, count) = match verdict.status {
         _ if verdict.found_a_bug() => (VerdictText::Broken, report.violations.len()),
         VerdictStatus::Inconclusive => (VerdictText::Untold, verdict.caveats().count()),
@@ -109,12 +116,16 @@ fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
         }
         _ => (VerdictText::Untold, 0),
     };
+    if key == VerdictText::Down && commands > 0 && commands == unnamed {
+        let text = EtcdRunMessage::CommandsFailed.fill(lang, &[("count", commands.to_string())]);
+        return quorum::extend_headline(text, run, lang);
+    }
     let args = [
         ("held", passed),
         ("all", all),
         ("broken", all - passed - open),
         ("count", count),
-        ("down", unnamed),
+        ("down", unnamed - commands),
     ];
     let text = key.fill(lang, &args.map(|(name, number)| (name, number.to_string())));
     if key == VerdictText::Down { quorum::extend_headline(text, run, lang) } else { text }
@@ -334,7 +345,10 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::UnloadedConfigsWork(objects) => {
             let names: Vec<String> =
                 objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
-            LeftOutText::Unloaded.fill(lang, &[("names", names.join(", "))])
+            // Over a dump, the trial has already restarted what it could.
+            let had_trial = run.plan().expects_health && run.plan().cluster.snapshot.is_some();
+            let key = if had_trial { LeftOutText::Untried } else { LeftOutText::Unloaded };
+            key.fill(lang, &[("names", names.join(", "))])
         }
         Assumption::NamesakesAreUnrelated(objects) => left_out::describe_namesakes(objects, lang),
         Assumption::PodHistoryIsHarmless => LeftOutText::Large.text(lang).to_owned(),

@@ -341,8 +341,13 @@ fn a_changed_config_map_is_tried_although_it_restarts_no_pod() {
     for route in &ROUTES[1..] {
         assert_call(&dir, route, 1, "with the new content of configmap/site");
     }
+    write_edited(&dir, &[("listen 80;", "listen 8080;")]);
+    assert_call(&dir, RUN, 1, "did not become ready (Readiness probe failed: dial tcp");
     write_edited(&dir, &[]);
     assert!(!assert_call(&dir, RUN, 0, "").contains("not tried"));
+    let unused = "{kind: ConfigMap, apiVersion: v1, metadata: {name: unused}, data: {a: b}}";
+    std::fs::write(dir.join("new.yaml"), unused).unwrap();
+    assert!(!assert_call(&dir, RUN, 0, "not tried: configmap/unused").contains("restart the"));
 }
 
 #[test]

@@ -17,7 +17,7 @@ texts! {
         NewContent { tr: "{object}, {names} içeriği değiştiği için bir sonraki başlatılışında çalışmayacak: denemede {why}", en: "{object} will fail at its next start, with the new content of {names}: in a trial, {why}" },
         TrialExited { tr: "{name} konteyneri sonlandı{why}", en: "container {name} exited{why}" },
         TrialPortClosed { tr: "yeni pod, {port} portuna gelen bağlantıları reddetti", en: "the new pod refused connections to port {port}" },
-        TrialUnready { tr: "yeni pod hazır olmadı", en: "the new pod did not become ready" },
+        TrialUnready { tr: "yeni pod hazır olmadı{why}", en: "the new pod did not become ready{why}" },
         Terminating { tr: "silme tamamlanmıyor", en: "its deletion does not end" },
         Untried { tr: "Koşu boyunca hiç Job başlatmadığı için çalıştığı varsayıldı: {names}. Denemek için bir create_job adımı ekleyin.", en: "Assumed to work, as no Job was started during the run: {names}. To try one, add a create_job step." },
         DownWithNode { tr: "Yalnızca bir adımın devre dışı bıraktığı düğümlerde çalışmadığı için sonuca katılmadı: {names}", en: "Not counted, as only pods on nodes that a step took down are affected: {names}" },
@@ -67,7 +67,9 @@ pub(crate) fn describe_past_failure(
                 StartFailure::PortClosed(port) => {
                     OutcomeText::TrialPortClosed.fill(lang, &[("port", port.to_string())])
                 }
-                StartFailure::Unready => OutcomeText::TrialUnready.text(lang).to_owned(),
+                StartFailure::Unready(probe) => {
+                    OutcomeText::TrialUnready.fill(lang, &[detail(probe.as_deref())])
+                }
             };
             let names = super::list_objects(configs.iter().map(|(kind, key)| (*kind, key)), lang);
             OutcomeText::NewContent.fill(lang, &[object, ("names", names), ("why", why)])

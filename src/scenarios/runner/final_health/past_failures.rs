@@ -50,8 +50,8 @@ pub enum StartFailure {
     Exited { container: Str, line: String },
     /// The pod is ready, but refuses this port of a Service.
     PortClosed(i32),
-    /// The pod did not become ready.
-    Unready,
+    /// The pod did not become ready. Holds the kubelet's message on its latest failed probe.
+    Unready(Option<String>),
 }
 
 pub(super) fn past_failures(

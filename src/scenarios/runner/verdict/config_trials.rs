@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::api::omitted_values::{
     OMITTED_BASE64, OMITTED_VALUE, PLACEHOLDER_ANNOTATION, is_content_omitted, omitted_sources,
 };
-use crate::api::{Kind, Object, ObjectKey, Pod, Str};
+use crate::api::{Event, Kind, Object, ObjectKey, Pod, Str};
 use crate::final_health::dump_baseline::{dump_omits, dumped, is_serving};
 use crate::final_health::past_failures::{PastFailure, StartFailure};
 use crate::final_health::pod_faults::awaited_service;
@@ -123,7 +123,8 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
                 exit.is_some() || control.failure(workload).is_none_or(|(other, _)| other < status);
             if is_new && (exit.is_some_and(|exit| exit.reason.is_some()) || is_credible(status)) {
                 let configs = subject.configs.iter().cloned().collect();
-                let failure = PastFailure::NewContent(configs, describe_failure(exit, reason));
+                let failure =
+                    PastFailure::NewContent(configs, describe_failure(&trial.run, exit, reason));
                 let cause = VerdictCause::Past(workload.0, workload.1.clone(), failure);
                 new.push(Finding::Reason(status, cause));
             }
@@ -154,7 +155,7 @@ fn find(cx: &CheckContext<'_>) -> Vec<Finding> {
     findings
 }
 
-fn describe_failure(exit: Option<&Exit>, reason: &UnhealthyReason) -> StartFailure {
+fn describe_failure(trial: &Run, exit: Option<&Exit>, reason: &UnhealthyReason) -> StartFailure {
     if let Some(Exit { line, reason: Some(reason), .. }) = exit
         && line.is_empty()
     {
@@ -164,8 +165,19 @@ fn describe_failure(exit: Option<&Exit>, reason: &UnhealthyReason) -> StartFailu
     } else if let UnhealthyReason::Closed(port) = reason {
         StartFailure::PortClosed(*port)
     } else {
-        StartFailure::Unready
+        StartFailure::Unready(failed_probe(trial, reason))
     }
+}
+
+fn failed_probe(trial: &Run, reason: &UnhealthyReason) -> Option<String> {
+    let UnhealthyReason::Pod(key) = reason else { return None };
+    let model = &trial.seen()?.model;
+    let uid = model.get(Kind::Pod, key)?.meta().uid;
+    let events = model.of::<Event>();
+    let probes =
+        events.filter(|event| event.involved_object.uid == uid && event.reason == "Unhealthy");
+    let latest = probes.max_by_key(|event| event.last_timestamp)?;
+    Some(trial.hide_passwords(latest.message.trim().replace('\n', "; ")))
 }
 
 /// Finds the workloads that use changed content. If the dump has the ConfigMap or Secret, this
