@@ -110,6 +110,8 @@ fn bad_uses_are_refused_with_one_error() {
         (repeated("times: 2"), "P0527"),
         (repeated("every: \"0s\", times: 2"), "P0527"),
         (repeated("every: \"1s\", times: 0"), "P0527"),
+        (repeated("every: \"1s\", times: \"x\""), "P0202"),
+        (repeated("every: \"x\", times: 2"), "P0170"),
         (repeated("every: \"1ms\", times: 99999999999"), "P0528"),
         (repeated("every: \"5m\", times: 9"), "P0501"),
         (step("every: \"1s\", times: 5, do: crash(node(\"n9\"))"), "P0401"),

@@ -8,7 +8,7 @@ use crate::diagnostic::{Diagnostic, Severity};
 use crate::simulation_texts::Lang;
 use crate::simulation_texts::diagnostics::implausible_values::{ALWAYS_MET, NEVER_MET};
 use crate::simulation_texts::diagnostics::{
-    api_validation, ron_syntax, schema_mismatch, unknown_names,
+    api_validation, contradictions, ron_syntax, schema_mismatch, unknown_names,
 };
 use crate::source::SourceFiles;
 
@@ -84,7 +84,11 @@ fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> 
                     || misses_default_of_invalid_port(error, cause))
         }
         Stage::Meaning => {
-            encloses_cause && span.start < span.end || names_lost_definition(error, cause, files)
+            encloses_cause && span.start < span.end
+                || names_lost_definition(error, cause, files)
+                || file.is_some_and(|file| {
+                    misses_invalid_repetition(error, cause, file.slice(file.whole()))
+                })
         }
     }
 }
@@ -122,6 +126,14 @@ fn misses_default_of_invalid_port(error: &Diagnostic, cause: &Diagnostic) -> boo
     error.code == &schema_mismatch::MISSING_FIELD
         && text_argument(error, "field") == "targetPort"
         && (text_argument(cause, "path") == port || misspelled_field(cause) == Some("port"))
+}
+
+/// Whether `error` misses the `every` or `times` of a step only because it is invalid.
+fn misses_invalid_repetition(error: &Diagnostic, cause: &Diagnostic, text: &str) -> bool {
+    let entry = |diagnostic: &Diagnostic| enclosing_entry(text, diagnostic.place.span.start);
+    error.code == &contradictions::BAD_REPETITION
+        && matches!(text_argument(cause, "path").split_once("]."), Some((_, "every" | "times")))
+        && entry(error) == entry(cause)
 }
 
 /// Whether `error` reports as missing the same field that `cause` reports as misspelled.
