@@ -73,7 +73,7 @@ crate::texts! {
             en: "{count} workload(s) (has|have) working programs",
         },
         Images { tr: "{count} imaj çekilebiliyor", en: "{count} image(s) can be pulled" },
-        FromInside { tr: "{names} servise kümenin içinden, bir yük dengeleyicinin seçtiği düğümden ulaşıyor", en: "requests of {names} start inside the cluster, on a node that a load balancer picks" },
+        FromInside { tr: "{names} istemcisi servise kümenin içinden, bir yük dengeleyicinin seçtiği düğümden ulaşıyor", en: "requests of {names} start inside the cluster, on a node that a load balancer picks" },
         AskWhy { tr: "Nedenini sorun", en: "Ask why" },
         EveryEvent { tr: "bütün olaylar için -v", en: "-v shows every event" },
         SameRun { tr: "Aynı koşu", en: "Same run" },

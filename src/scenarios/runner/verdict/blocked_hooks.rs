@@ -11,7 +11,7 @@ use super::{Assumption, Untested};
 pub(super) const CHECK: Check = Check { name: "blocked-hooks", find };
 
 const HOOK_BLOCKED: LocalizedText = LocalizedText {
-    tr: "{object}: `helm install` bu `pre-install` kancasını zaman aşımına kadar bekler, çünkü kancaya gereken şu nesneleri ancak ondan sonra oluşturur: {names}. Onları da daha küçük bir `helm.sh/hook-weight` ile `pre-install` kancası yapın",
+    tr: "{object}: `helm install` bu `pre-install` kancasını zaman aşımına kadar bekler, çünkü kancaya gereken şu nesneleri ancak ondan sonra yaratır: {names}. Onları da daha küçük bir `helm.sh/hook-weight` ile `pre-install` kancası yapın",
     en: "{object}: `helm install` would wait for this `pre-install` hook until it times out, because it creates what the hook needs only afterwards: {names}. Make each a `pre-install` hook too, with a lower `helm.sh/hook-weight`",
 };
 
