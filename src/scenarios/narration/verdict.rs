@@ -345,10 +345,7 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::UnloadedConfigsWork(objects) => {
             let names: Vec<String> =
                 objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
-            // Over a dump, the trial has already restarted what it could.
-            let had_trial = run.plan().expects_health && run.plan().cluster.snapshot.is_some();
-            let key = if had_trial { LeftOutText::Untried } else { LeftOutText::Unloaded };
-            key.fill(lang, &[("names", names.join(", "))])
+            LeftOutText::Unloaded.fill(lang, &[("names", names.join(", "))])
         }
         Assumption::NamesakesAreUnrelated(objects) => left_out::describe_namesakes(objects, lang),
         Assumption::PodHistoryIsHarmless => LeftOutText::Large.text(lang).to_owned(),

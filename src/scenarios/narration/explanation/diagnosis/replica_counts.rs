@@ -7,7 +7,6 @@ use crate::autoscaling::{decision_history, scale_target};
 use crate::cluster::ElectionGroup;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
-use crate::traffic::TrafficClient;
 
 use super::{Args, Explainer, Finding, name};
 
@@ -62,9 +61,9 @@ impl<'r> Explainer<'r> {
     ) -> Option<Finding> {
         let object = if let Expectation::Requests(spec) = expectation {
             let name = spec.traffic.as_ref().map(|name| name.value.as_str());
-            let mut clients = self.run.sim().world().clients().iter().map(TrafficClient::client);
-            let client = clients.find(|client| name.is_none_or(|name| client.name == name))?;
-            (Kind::Service, client.service.clone())
+            let mut clients = self.run.sim().world().clients().iter();
+            let traffic = clients.find(|one| name.is_none_or(|name| one.client().name == name))?;
+            (Kind::Service, traffic.client().service.clone())
         } else {
             object.or_else(|| counted_service(predicate_of(expectation)?))?
         };
