@@ -181,7 +181,7 @@ declare namespace Workbench {
     at: number;
     from: number;
     until: number;
-    /** Where a stage pauses to show its result. */
+    /** Where a stage pauses to show its result. It may be null until the clock reaches `shows.since`. */
     result: number | null;
     clock: string;
     playing: boolean;

@@ -84,6 +84,8 @@ struct Activity {
     /// The time of the first frame that meets the scene's `shows` conditions. Playback pauses there. Set only
     /// for a scene that has both `at` and `until`.
     result_at: Option<SimTime>,
+    /// The bookmark of a stage whose `result_at` has yet to be found.
+    result_bookmark: Option<SimTime>,
     /// The steps that the scene defines, as opposed to those that the student added.
     given_steps: Vec<Step>,
     /// Whether the scenario's own steps were removed.

@@ -76,7 +76,7 @@ impl Workbench {
         let mut resume = None;
         // Find the frame that meets the `shows` conditions. A scene with `at` and `until` pauses at that
         // frame, a scene with only `at` runs its commands there, and any other scene ends there.
-        match (requested.shows.as_ref().map(|goal| self.find_frame(goal)).transpose()?, at, until) {
+        match (self.find_frame_unless_deferred(&requested, at.and(until))?, at, until) {
             (None, ..) => {}
             (Some(frame), Some(_), Some(_)) => self.open.result_at = Some(frame),
             (Some(frame), Some(_), None) => at = Some(frame),
@@ -139,6 +139,39 @@ impl Workbench {
         }
         let (from, until) = (start.min(spec.from), end.max(spec.until));
         Some(WholeChart { from, until, plots: self.host.app.chart_until(time_of(until))?.plots })
+    }
+
+    /// The frame that meets a scene's `shows` conditions. A stage plays through a bookmark that lies before
+    /// `stage_end`, so its search is left to `find_result_before`, and that period is simulated only once.
+    fn find_frame_unless_deferred(
+        &mut self,
+        requested: &Scene,
+        stage_end: Option<SimTime>,
+    ) -> Result<Option<SimTime>, String> {
+        let Some(goal) = &requested.shows else { return Ok(None) };
+        let bookmark = self.resolve(Some(&goal.since))?.unwrap_or_default();
+        if stage_end.is_some_and(|end| bookmark < end) {
+            self.open.result_bookmark = Some(bookmark);
+            return Ok(None);
+        }
+        self.find_frame(goal).map(Some)
+    }
+
+    /// Finds the result of an unchanged stage, if moving the clock to `to` would reach its bookmark.
+    pub(super) fn find_result_before(&mut self, to: SimTime) {
+        if self.open.result_bookmark.is_none_or(|bookmark| to < bookmark) || self.is_changed() {
+            return;
+        }
+        self.open.result_bookmark = None;
+        let Source::Scene(opened) = &self.open.source else { return };
+        let Some(goal) = opened.shows.clone() else { return };
+        match self.find_frame(&goal) {
+            Ok(frame) => {
+                self.open.result_at = Some(frame);
+                self.open.spec.until = self.open.spec.until.max(millis_of(frame));
+            }
+            Err(error) => self.host.warn(error),
+        }
     }
 
     fn find_frame(&mut self, goal: &SceneGoal) -> Result<SimTime, String> {

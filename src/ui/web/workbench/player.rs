@@ -122,6 +122,7 @@ impl Workbench {
         } else if self.open.is_playing && self.open.hold_millis > millis {
             self.open.hold_millis -= millis;
         } else if self.open.is_playing {
+            self.find_result_before(after(self.open.spec.pace));
             let until = time_of(self.open.spec.until).min(self.end());
             let result = self.open.result_at.filter(|at| now < *at && !self.is_changed());
             let until = result.map_or(until, |at| at.min(until));
@@ -198,6 +199,7 @@ impl Workbench {
         (self.open.is_playing, self.host.expected_digest) = (false, None);
         self.open.is_following = false;
         self.host.app.stop_shell_command();
+        self.find_result_before(time_of(millis));
         self.host.app.seek(time_of(millis.min(self.open.spec.until)), None);
     }
 

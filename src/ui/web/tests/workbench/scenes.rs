@@ -39,6 +39,19 @@ fn a_scene_plays_on_to_the_first_frame_that_shows_its_mark() {
 }
 
 #[test]
+fn a_stage_finds_its_result_only_when_the_clock_reaches_the_bookmark() {
+    let mut bench = Bench::open(json!({
+        "do": "scene", "id": "a", "scenario": "first-pod", "at": 4_900, "from": 4_900, "until": 10_000,
+        "shows": {"conditions": "pod ilk-pod running", "since": "9s"},
+    }));
+    bench.send(json!({"do": "seek", "at": 8_000}));
+    assert!(bench.state["player"]["result"].is_null());
+    bench.send(json!({"do": "seek", "at": 10_000}));
+    assert_eq!(bench.state["player"]["result"], 9_000);
+    assert_eq!(bench.state["player"]["at"], 10_000);
+}
+
+#[test]
 fn requests_are_drawn_only_to_pods_that_receive_them() {
     let mut bench = Bench::open(json!({"do": "exercise", "id": "09-d"}));
     bench.send(json!({"do": "check", "answers": {"sade": "25", "salon": "50", "dugum": "100"}}));
