@@ -35,6 +35,11 @@ impl ScenarioChecker<'_> {
         self.push_diagnostic(Diagnostic::error(&ALWAYS_MET, location).arg("bound", bound));
     }
 
+    pub(super) fn reject_bound_that_is_never_met(&mut self, bound: String) {
+        let location = self.location(self.current_span);
+        self.push_diagnostic(Diagnostic::error(&NEVER_MET, location).arg("bound", bound));
+    }
+
     /// A bound that is always met is harmless beside one that is not, as in `at_least: 0, at_most: 3`.
     fn check_some_bound_can_fail(&mut self, bounds: impl IntoIterator<Item = Option<Bound>>) {
         let bounds: Vec<Bound> = bounds.into_iter().flatten().collect();
@@ -101,9 +106,8 @@ impl ScenarioChecker<'_> {
         } else if let (Some(min), Some(max)) = (spec.p99_at_least, spec.p99_at_most)
             && min > max
         {
-            let error = Diagnostic::error(&NEVER_MET, self.location(self.current_span));
             let bound = format!("p99_at_least: \"{min}\", p99_at_most: \"{max}\"");
-            self.push_diagnostic(error.arg("bound", bound));
+            self.reject_bound_that_is_never_met(bound);
         }
     }
 

@@ -1,6 +1,7 @@
 //! Reports a field value, a bound or a subject with which a predicate is always false.
 
 use super::ScenarioChecker;
+use crate::api::Quantity;
 use crate::diagnostic::Diagnostic;
 use crate::expect::field_type::parse_amount;
 use crate::expect::predicate::FieldPredicate;
@@ -46,6 +47,21 @@ impl ScenarioChecker<'_> {
             let error = Diagnostic::error(&BOUNDS_EMPTY, self.location(min.span));
             let error = error.arg("least", min.value.0.as_str());
             self.push_diagnostic(error.arg("most", max.value.0.as_str()));
+        } else if spec.is_count() {
+            self.check_bounds_of_count(spec);
+        }
+    }
+
+    fn check_bounds_of_count(&mut self, spec: &FieldPredicate) {
+        let zero = Some(Quantity::default());
+        match (&spec.at_least, &spec.at_most) {
+            (_, Some(max)) if parse_amount(&max.value.0) < zero => {
+                self.reject_bound_that_is_never_met(format!("at_most: {}", max.value.0));
+            }
+            (Some(min), None) if parse_amount(&min.value.0) <= zero => {
+                self.reject_bound_that_is_always_met(&format!("at_least: {}", min.value.0));
+            }
+            _ => {}
         }
     }
 

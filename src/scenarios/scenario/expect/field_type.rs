@@ -191,6 +191,18 @@ impl FieldPredicate {
         })
     }
 
+    /// Whether the field is a count: an integer that always has a value, and none below zero. A lower bound of 0 on
+    /// any other field still tests that it is set.
+    pub(crate) fn is_count(&self) -> bool {
+        FieldType::of(self).is_some_and(|field| {
+            let name = field.declaration.1;
+            // The API server defaults `replicas`. The `value` of a PriorityClass can be negative.
+            let has_value = name == "replicas" || !field.is_zero_when_omitted.contains(&false);
+            let is_integer = matches!(field.shape, BuiltinType::Int32 | BuiltinType::Int64);
+            is_integer && has_value && name != "value"
+        })
+    }
+
     fn compare_with_value(&self, object: &Value, expected: &str) -> (bool, String) {
         let value = self.path.value.find(object);
         let text = plain_text(value);
