@@ -63,6 +63,17 @@ fn repeated_step_runs_as_the_steps_written_out() {
 }
 
 #[test]
+fn repeated_manifest_is_read_once_and_applied_each_time() {
+    let steps = "steps: [(at: \"10s\", every: \"1s\", times: 3, do: apply(\"app.yaml\"))]";
+    let loaded = load_scenario(steps);
+    assert_eq!(loaded.files.iter().filter(|file| file.name == "app.yaml").count(), 1);
+
+    let steps = loaded.value.expect("a plan").steps;
+    assert!(!steps[0].objects.is_empty());
+    assert!(steps.len() == 3 && steps.iter().all(|step| step.objects == steps[0].objects));
+}
+
+#[test]
 fn follower_is_never_the_leader_and_a_step_without_one_tests_nothing() {
     let steps = "(at: \"10s\", every: \"1ms\", times: 3, do: crash(follower(etcd)))";
     let expect = "always(that: leader(etcd), from: \"5s\", until: \"10100ms\")";

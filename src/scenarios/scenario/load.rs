@@ -366,7 +366,10 @@ impl<'s> ScenarioLoader<'s> {
         self.validate_scenario(&scenario, &manifests, &later, id);
         self.report_invisible_character(id);
         let expects_health = scenario.expect.is_empty();
-        let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
+        // Repetitions add no caveat, and would make the search for caveats quadratic.
+        let first = scenario.steps.iter().enumerate().filter(|(_, step)| step.repetition == 0);
+        let applied_later = first.filter_map(|(number, _)| later.get(&number)).flatten();
+        let all: Vec<&Manifest> = manifests.iter().chain(applied_later).collect();
         manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
         let caveats = self.scenario_caveats(&scenario, &all, &catalog, expects_health);
         Some(self.finish_plan(

@@ -17,11 +17,17 @@ impl ScenarioLoader<'_> {
         from: (&str, FileId),
         steps: &[Step],
     ) -> OrderedMap<usize, Vec<Manifest>> {
-        let mut by_step = OrderedMap::new();
+        let mut by_step: OrderedMap<usize, Vec<Manifest>> = OrderedMap::new();
         let mut repeated_objects: u64 = 0;
         for (number, step) in steps.iter().enumerate() {
-            // The scenario is refused anyway, and each repetition would report its manifest's errors again.
-            if step.repetition > 0 && self.diagnostics.has_errors() {
+            // A repetition copies the manifests of the previous one, so that they are parsed and
+            // diagnosed once. After an error the scenario is refused, and needs no copies.
+            if step.repetition > 0 {
+                let previous =
+                    by_step.get(&(number - 1)).filter(|_| !self.diagnostics.has_errors());
+                if let Some(manifests) = previous.cloned() {
+                    by_step.insert(number, manifests);
+                }
                 continue;
             }
             let Some(manifests) = self.load_step_manifests(from, step) else { continue };
@@ -29,7 +35,7 @@ impl ScenarioLoader<'_> {
                 check_static_pods(&manifests, &mut self.diagnostics);
             }
 
-            if let (0, Some(times)) = (step.repetition, &step.times) {
+            if let Some(times) = &step.times {
                 let objects: usize = manifests.iter().map(|manifest| manifest.objects.len()).sum();
                 let copies = times.value.saturating_mul(objects as u64);
                 repeated_objects = repeated_objects.saturating_add(copies);
