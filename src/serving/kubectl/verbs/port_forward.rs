@@ -34,6 +34,15 @@ pub(super) const PROXY: Verb = Verb {
 const FIRST_FREE_PORT: u16 = 40_000;
 
 fn run(cx: &mut Context<'_>) -> Result {
+    // Each connection resumes the command, which must not decode the pods again.
+    cx.run_once(forward_ports)?;
+    cx.repeat_until_done((), |cx, ()| {
+        let port = accept(cx)?;
+        cx.println(format!("Handling connection for {port}")).map(|()| None)
+    })
+}
+
+fn forward_ports(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let Some((target, pairs @ [_, ..])) = args.operands.split_first() else {
         return args.usage_error("TYPE/NAME and list of ports are required for port-forward");
@@ -64,10 +73,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             cx.println(format!("Forwarding from {address}:{local} -> {remote}"))?;
         }
     }
-    cx.repeat_until_done((), |cx, ()| {
-        let port = accept(cx)?;
-        cx.println(format!("Handling connection for {port}")).map(|()| None)
-    })
+    Ok(())
 }
 
 fn run_proxy(cx: &mut Context<'_>) -> Result {
