@@ -122,7 +122,7 @@ fn hide_values(text: &str, values: &[String]) -> String {
 
 /// Hides the `values` and all credentials inside one argument, which can be a script or a header.
 fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
-    if ["-b", "--cookie"].contains(&previous)
+    if (previous == "--cookie" || ends_short_flags(previous, 'b'))
         && argument.contains('=')
         && !argument.contains(HIDDEN)
     {
@@ -142,12 +142,14 @@ fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
 /// Hides the value of each `Cookie` header, and of curl's `-b` and `--cookie`. It may hold spaces, and so reaches
 /// to the closing quote.
 fn hide_cookies(text: &str) -> String {
-    let markers = ["cookie:", " -b ", " -b", " --cookie ", " --cookie="];
+    let groups = text.split(' ').filter(|word| ends_short_flags(word, 'b'));
+    let groups: Vec<String> = groups.map(|group| format!(" {group} ")).collect();
+    let markers = ["cookie:", " -b", " --cookie ", " --cookie="];
     let lower = text.to_ascii_lowercase();
-    let found = markers.iter().filter_map(|marker| {
+    let found = groups.iter().map(String::as_str).chain(markers).filter_map(|marker| {
         // curl's `-B` is another option.
         let searched = if marker.starts_with(' ') { text } else { lower.as_str() };
-        Some((searched.find(marker)?, *marker))
+        Some((searched.find(marker)?, marker))
     });
     let Some((position, marker)) = found.min_by_key(|(position, _)| *position) else {
         return text.to_owned();
@@ -174,9 +176,13 @@ fn hide_cookies(text: &str) -> String {
 
 /// Whether curl takes `USER:PASSWORD` after the flag, as after `-su`. In other programs, its value is no credential.
 fn is_user_flag(flag: &str) -> bool {
-    let others = flag.strip_prefix('-').and_then(|letters| letters.strip_suffix('u'));
-    flag == "--user"
-        || others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphabetic()))
+    flag == "--user" || ends_short_flags(flag, 'u')
+}
+
+/// Whether the word is a group of short flags, such as `-su`, that ends with `last`.
+fn ends_short_flags(word: &str, last: char) -> bool {
+    let others = word.strip_prefix('-').and_then(|letters| letters.strip_suffix(last));
+    others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphabetic()))
 }
 
 /// Hides a credential in a word without spaces.
@@ -248,6 +254,8 @@ mod tests {
                 "exec|a|--|sh|-c|curl -H 'cookie: a=1; b=2' -b 'c=3; d=4' -b e=5 web; cut -b 2",
                 "exec|a|--|sh|-c|curl -H 'cookie: ***' -b '***' -b *** web; cut -b 2",
             ),
+            ("run|a|--|curl|-sb|a=1; b=2|web", "run|a|--|curl|-sb|***|web"),
+            ("exec|a|--|sh|-c|curl -sLb 'a=1; b=2' web", "exec|a|--|sh|-c|curl -sLb '***' web"),
             ("run|a|--|curl|-su|me:pw", "run|a|--|curl|-su|***"),
             (r"exec|a|--|curl -H Cookie:\ a=1\;\ b=2 web", r"exec|a|--|curl -H Cookie:\ *** web"),
             ("annotate|node|n1|a=eyJhb.eyJpc.c2ln,b", "annotate|node|n1|a=***,b"),
