@@ -63,6 +63,15 @@ fn step_is_saved_rewound_and_explained() {
 }
 
 #[test]
+fn step_without_a_target_is_not_reported_as_done() {
+    let dir = scenario_folder("no-target");
+    let (_, _, stderr) = run("shell", ":do crash(follower(etcd))", &dir);
+    assert!(stderr.contains("nothing matched follower(etcd)"), "{stderr}");
+    let (_, _, stderr) = run(SHELL, ":do crash(follower(scheduler))", &dir);
+    assert!(stderr.contains("done") && !stderr.contains("nothing matched"), "{stderr}");
+}
+
+#[test]
 fn step_that_cannot_run_fails_with_its_reason() {
     let dir = scenario_folder("errors");
     for (line, reason) in [

@@ -32,7 +32,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
-use crate::simulation_texts::Key as _;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::run::Run;
 use super::verdict::Untested;
@@ -99,12 +99,12 @@ impl Miss {
     }
 }
 
+pub(super) fn describe_no_target(target: &impl ToString, lang: Lang) -> String {
+    MissReason::NoTarget.fill(lang, &[("name", target.to_string())])
+}
+
 /// Prefixes a message with the step's keyword and time.
-fn in_step(
-    step: Option<&PlannedStep>,
-    text: String,
-    lang: crate::simulation_texts::Lang,
-) -> String {
+fn in_step(step: Option<&PlannedStep>, text: String, lang: Lang) -> String {
     let Some(step) = step else { return text };
     let (word, at) =
         (step.action.value.word().to_owned(), step.at.since(SimTime::ZERO).to_string());

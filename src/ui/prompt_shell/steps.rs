@@ -72,13 +72,17 @@ impl Workstation {
             Err(error) if step.contains("inline(") => return Err(fail(2, &error)),
             Err(_) => return Err(fail(2, ShellText::StepReadsFile.text(self.lang))),
         };
+        let miss = timeline.run().describe_missing_target(&action.action, self.lang);
         let (branch, rejection) =
             timeline.act_and_foresee_rejection(UserAction { objects, ..action });
         self.branches.extend(branch);
         if let Some(error) = rejection {
             return Err(fail(1, &error));
         }
-        self.note(&DashboardText::Did.fill(self.lang, &[("words", step.as_str())]));
+        self.note(
+            &miss
+                .unwrap_or_else(|| DashboardText::Did.fill(self.lang, &[("words", step.as_str())])),
+        );
         Ok(Turn::Exit(0))
     }
 }

@@ -4,10 +4,11 @@ use std::ops::RangeInclusive;
 
 use crate::etcd_properties;
 use crate::kernel::{ChunkedList, EventId, OrderedMap, SimTime, Span};
-use crate::missed_steps::{ExecutedStep, Preconditions};
+use crate::missed_steps::{ExecutedStep, Preconditions, describe_no_target};
 use crate::scenario::context::{DeferredAction, FaultEnding, StepContext};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::steps::Action;
+use crate::simulation_texts::Lang;
 
 use super::Run;
 use super::expectation_inputs::BegunStep;
@@ -148,6 +149,23 @@ impl Run {
         self.agenda.values().any(|entry| {
             matches!(entry, AgendaEntry::Later(DeferredAction::Act(retry), _) if **retry == *action)
         })
+    }
+
+    /// If a step is about to stop a process, and nothing matches its target, says so.
+    pub fn describe_missing_target(&self, action: &Action, lang: Lang) -> Option<String> {
+        let target = if let Action::Crash(step) = action {
+            &step.target
+        } else if let Action::Pause(step) = action {
+            &step.target
+        } else if let Action::StopMember(step) = action {
+            &step.target
+        } else {
+            return None;
+        };
+        let (mut sim, mut active) = (self.sim.clone(), self.active.clone());
+        let cx = StepContext::new(&mut sim, &mut active, &[]);
+        let is_missing = cx.processes(&target.value).is_empty();
+        is_missing.then(|| describe_no_target(&target.value, lang))
     }
 
     /// Executes a step of the plan, and records whether its arguments and its target are in order.

@@ -396,11 +396,11 @@ impl App {
             self.ui.fork(source, ForkChange::Act(Box::new(action)))?;
         } else {
             session.saved = false;
-            session.timeline_mut().act(action);
-            self.tell(
-                Role::Act,
-                DashboardText::Did.fill(self.ui.display.lang, &[("words", source)]),
-            );
+            let (timeline, lang) = (session.timeline_mut(), self.ui.display.lang);
+            let miss = timeline.run().describe_missing_target(&action.action, lang);
+            timeline.act(action);
+            let done = || DashboardText::Did.fill(lang, &[("words", source)]);
+            self.tell(Role::Act, miss.unwrap_or_else(done));
         }
         if is_fault {
             self.announce_next_scripted_fault();
