@@ -226,6 +226,7 @@ impl fmt::Display for ObservedValue {
             ObservedValue::Pods(count) => write!(f, "{count} pods"),
             ObservedValue::ReadyEndpoints(count) => write!(f, "{count} ready endpoints"),
             ObservedValue::Events(count) => write!(f, "{count}"),
+            ObservedValue::Elections { count: 1, .. } => f.write_str("1 election"),
             ObservedValue::Elections { count, .. } => write!(f, "{count} elections"),
             ObservedValue::Leader(Some(name)) => write!(f, "leader {name}"),
             ObservedValue::Leader(None) => f.write_str("no leader"),
