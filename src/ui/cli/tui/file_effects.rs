@@ -70,8 +70,8 @@ pub(crate) struct TerminalHost {
     /// Watches the learner's files.
     pub(crate) watch: ExerciseWatcher,
     session_writer: SessionWriter,
-    /// Identifies the scenario that `session_writer` saves; see [`App::open_count`].
-    open_count: usize,
+    /// Identifies the scenario that `session_writer` saves; see [`App::run_number`].
+    run_number: usize,
     archived: ArchivedFiles,
     /// The API server that the `:serve` command starts.
     pub(crate) server: DashboardServer,
@@ -99,7 +99,7 @@ impl TerminalHost {
         TerminalHost {
             watch: ExerciseWatcher::new(),
             session_writer: SessionWriter::default(),
-            open_count: app.open_count(),
+            run_number: app.run_number(),
             archived: ArchivedFiles::default(),
             server: DashboardServer::default(),
             unsaved,
@@ -120,7 +120,7 @@ impl TerminalHost {
     /// Writes the session if it has changed.
     pub(crate) fn save_session(&mut self, app: &mut App) {
         // Opening another scenario starts a new session.
-        if std::mem::replace(&mut self.open_count, app.open_count()) != app.open_count() {
+        if std::mem::replace(&mut self.run_number, app.run_number()) != app.run_number() {
             self.session_writer = SessionWriter::default();
         }
         let Some(mut session) = DashboardSession::of(app, &mut self.archived) else { return };

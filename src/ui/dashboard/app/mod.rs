@@ -147,11 +147,6 @@ impl App {
         Some([self.ui.open_count, session.current, session.timeline().actions().len()])
     }
 
-    /// How many scenarios have been opened.
-    pub const fn open_count(&self) -> usize {
-        self.ui.open_count
-    }
-
     /// The index of the current branch, if it or another branch has changes that can be saved as a scenario.
     pub fn branch_to_save(&self) -> Option<usize> {
         let session = self.ui.session.as_ref()?;
