@@ -5,6 +5,7 @@ use prova_kernel::SimTime;
 use prova_narration::autoscaling::decision_history;
 use prova_ui_texts::Lang;
 
+use super::episodes::told_steps;
 use super::reasons::check;
 use super::{explain_named, run_until};
 
@@ -61,6 +62,22 @@ fn formula_includes_the_values_assumed_for_pods_that_are_starting() {
     let text = calculations(&scenario(REQUEST, &spec(30, 60), BURST, ""), 240);
     let parts = ["ceil(6 pods × CPU 90% / target 60%) = 9 pods", "3 unready pods counted as 0%"];
     assert_has(&text, &parts);
+}
+
+#[test]
+fn loss_of_the_metrics_is_not_the_only_cause_for_an_autoscaler_at_its_maximum() {
+    let steps = r#"(at: "60s", do: load_change("users", constant(25))),
+        (at: "200s", do: crash(metrics_server))"#;
+    for (max, causes, later) in [(4, vec![60, 200], vec![200]), (30, vec![200], Vec::new())] {
+        let run = run_until(&scenario(REQUEST, &spec(max, 50), CALM, steps), &[], 260);
+        let steps = told_steps(&run, "deployment/web");
+        assert_eq!((steps.causes, steps.later), (causes, later), "{max}");
+
+        let explanation = explain_named(&run, "deployment/web", Lang::En);
+        let findings = explanation.findings();
+        let names_limit = findings.iter().any(|(_, one)| one.text.contains("had held it back"));
+        assert_eq!(names_limit, max == 4, "{findings:?}");
+    }
 }
 
 #[test]

@@ -13,6 +13,7 @@
 mod autoscaler;
 mod cpu;
 mod diagnosis;
+mod episodes;
 mod faults;
 mod load_generators;
 mod machines;

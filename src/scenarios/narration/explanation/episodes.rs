@@ -9,20 +9,30 @@
 //! | a Service | it loses its last ready endpoint |
 //! | a pod, workload or node | it first shows trouble in its present period of unreadiness; a normal start is none |
 //! | any object with pods | the machine of one of them stops, if that is earlier |
-//!
-//! An outage of the control plane needs no start, because its finding records the faults that began it.
+//! | the control plane | the faults add up to the outage, or etcd lost its leader, if that was well before |
+//! | an autoscaler without metrics | it reached `maxReplicas`, if it was still there when it lost them |
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::well_known_constants::READY;
-use crate::api::{EndpointSlice, Event, EventType, Kind, Node, Object, ObjectKey, Pod, Str};
+use crate::api::{
+    EndpointSlice, Event, EventType, HorizontalPodAutoscaler, Kind, Node, Object, ObjectKey, Pod,
+    Str,
+};
+use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_history};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::observe::{FactId, ObjectChange};
 use crate::story::progress_of;
 use crate::wire::{FaultKind, Note};
 
-use super::explainer::{Explainer, versions};
+use super::explainer::{Args, Explainer, versions};
 use super::wait_limits::MAX_UNEXPLAINED_DELAY;
-use super::{Finding, FindingLevel, Link, Relation, top_level_owner};
+use super::{Condition, Explanation, Finding, FindingLevel, Link, Relation, top_level_owner};
+
+crate::simulation_texts::texts! {
+    enum EpisodeText {
+        BeganEarlier { tr: "{at} anındaki adım geldiğinde sorun zaten vardı; {since} anında şöyle başlamıştı: {event}", en: "the step at {at} came after the start of the problem, at {since}: {event}" },
+    }
+}
 
 /// A client that has lost no request for this long has recovered.
 pub(super) const MIN_RECOVERY_TIME: Span = Span::secs(5);
@@ -30,6 +40,8 @@ pub(super) const MIN_RECOVERY_TIME: Span = Span::secs(5);
 const MAX_REQUEST_INTERVAL: Span = Span::secs(60);
 /// The probes of a container that starts normally may fail for this long.
 const NORMAL_START_TIME: Span = Span::secs(30);
+/// If etcd has had no leader for longer than this, it is not merely in an election.
+const NORMAL_ELECTION_TIME: Span = Span::secs(5);
 
 /// The start of a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +98,8 @@ impl Explainer<'_> {
             return None;
         } else if let Some(loss) = finding.loss {
             return Some(self.start_at(self.first_loss_of_series(loss)?));
+        } else if finding.condition.is_outage() {
+            return self.control_plane_start(finding);
         }
         let parts = finding.path().take_while(|part| !part.condition.is_outage());
         let mut objects: Vec<_> = parts.filter_map(|part| part.object.as_ref()).collect();
@@ -100,9 +114,10 @@ impl Explainer<'_> {
         at: SimTime,
     ) -> Option<EpisodeStart> {
         let (kind, key) = object;
-        self.model.get(*kind, key)?;
-        let later = self.facts(self.end()).take_while(|(_, fact)| fact.at > at);
-        let before = later.last().map_or(self.end(), |(id, _)| id);
+        if let Object::HorizontalPodAutoscaler(scaler) = self.model.get(*kind, key)? {
+            return self.limit_before_lost_metrics(scaler, at);
+        }
+        let before = self.first_fact_after(at);
 
         let visible = if *kind == Kind::Service {
             let has_endpoint = self.model.ready_endpoints(key) > 0;
@@ -120,6 +135,56 @@ impl Explainer<'_> {
 
     fn start_at(&self, fact: FactId) -> EpisodeStart {
         EpisodeStart { at: self.time_of(fact), fact: Some(fact) }
+    }
+
+    fn first_fact_after(&self, at: SimTime) -> FactId {
+        let later = self.facts(self.end()).take_while(|(_, fact)| fact.at > at);
+        later.last().map_or(self.end(), |(id, _)| id)
+    }
+
+    /// The start of an outage of the control plane, or of the earlier outage that is a reason for it.
+    fn control_plane_start(&self, outage: &Finding) -> Option<EpisodeStart> {
+        // An election, and a restart that will end in one, are told by their own chains.
+        if outage.level != FindingLevel::Problem || outage.condition == Condition::NoEtcdLeader {
+            return None;
+        }
+        let mut start = outage.recorded.iter().max().map(|fault| self.start_at(*fault));
+        if matches!(outage.condition, Condition::NoQuorum { .. }) {
+            // The finding does not record a fault that has ended, or a member that has never started.
+            let decided = start?.at;
+            let mut periods = self.observation.metrics.leaderless_until(self.now);
+            let earlier = periods.find(|(since, length)| {
+                *since + NORMAL_ELECTION_TIME < decided && *since + *length >= decided
+            });
+            if let Some((since, _)) = earlier {
+                let fact = self.process_fault(&self.voters(), self.first_fact_after(since));
+                start = Some(EpisodeStart { at: since, fact });
+            }
+        }
+        let blockers = outage.reasons.iter().filter(|reason| reason.condition.is_outage());
+        let blocked = blockers.filter_map(|blocker| self.control_plane_start(blocker));
+        start.into_iter().chain(blocked).min_by_key(|start| start.at)
+    }
+
+    /// The decision since which `maxReplicas` had held an autoscaler back when it lost its metrics.
+    pub(super) fn limit_before_lost_metrics(
+        &self,
+        scaler: &HorizontalPodAutoscaler,
+        at: SimTime,
+    ) -> Option<EpisodeStart> {
+        let lacks_metrics = |decision: &&ScalingDecision| {
+            decision.limit == Some(ScalingLimit::NoMetrics) && decision.formula.is_none()
+        };
+        let is_held = |decision: &&ScalingDecision| {
+            decision.limit == Some(ScalingLimit::MaxReplicas)
+                && decision.formula.is_some()
+                && u64::try_from(scaler.spec.max_replicas) == Ok(decision.desired)
+        };
+        let history = decision_history(self.run, scaler);
+        let mut decisions = history.iter().rev().skip_while(|decision| decision.at > at);
+        decisions.next().filter(lacks_metrics)?;
+        let first = decisions.skip_while(lacks_metrics).take_while(is_held).last()?;
+        Some(EpisodeStart { at: first.at, fact: Some(first.fact) })
     }
 
     /// The first of the lost requests that precede `loss` without a recovery of their client.
@@ -240,8 +305,24 @@ impl Explainer<'_> {
             .map(|step| self.step_time(step.fact))
             .min()
             .and_then(|first| episode().filter(|episode| episode.precedes(first))?.fact);
-        let Some(origin) = origin else { return chain };
+        let mut later = finding.map(|finding| self.later_losses(finding)).unwrap_or_default();
+        let mut links = if let Some(origin) = origin {
+            later.extend(steps.into_iter().cloned());
+            self.chain_of_origin(origin)
+        } else {
+            chain
+        };
 
+        later.sort_unstable_by_key(|step| step.fact);
+        for step in later {
+            if links.iter().all(|link| link.fact != step.fact) {
+                links.push(Link { relation: Relation::Later, depth: 0, waits: Vec::new(), ..step });
+            }
+        }
+        links
+    }
+
+    fn chain_of_origin(&self, origin: FactId) -> Vec<Link> {
         let mut links = self.chain(origin, false);
         // The second cause of an Event is often the next link of its first one.
         let followed = links.iter().filter(|link| link.relation == Relation::Because);
@@ -249,12 +330,34 @@ impl Explainer<'_> {
         links.retain(|link| {
             !(link.is_fact && link.relation == Relation::Besides && followed.contains(&link.fact))
         });
-        for step in steps.into_iter().rev() {
-            if links.iter().all(|link| link.fact != step.fact) {
-                let waits = Vec::new();
-                links.push(Link { relation: Relation::Later, depth: 0, waits, ..step.clone() });
-            }
-        }
         links
+    }
+
+    /// The steps that took further members from an etcd that had lost its quorum. Its finding lists them all.
+    fn later_losses(&self, finding: &Finding) -> Vec<Link> {
+        let lacks_quorum = matches!(finding.condition, Condition::NoQuorum { .. });
+        let Some(start) = lacks_quorum.then(|| self.control_plane_start(finding)).flatten() else {
+            return Vec::new();
+        };
+        let faults = finding.reasons.iter().flat_map(|reason| &reason.recorded);
+        let later = faults.filter(|fault| start.precedes(self.step_time(**fault)));
+        later.filter_map(|fault| self.chain(*fault, false).into_iter().next()).collect()
+    }
+
+    /// Adds the start of the problem to a diagnosis whose reasons lead to a later step. A verdict prints no chain,
+    /// which would tell that start.
+    pub(super) fn add_episode_start(&self, explanation: &mut Explanation) {
+        let Explanation { diagnosis, chain, .. } = explanation;
+        let problem = diagnosis.iter_mut().find(|finding| finding.level == FindingLevel::Problem);
+        let Some((problem, origin)) = problem.zip(chain.first()) else { return };
+        let is_reason = |step: &&Link| {
+            step.relation == Relation::Later
+                && problem.root().is_some_and(|root| root.cause == Some(step.fact))
+        };
+        let Some(step) = chain.iter().find(is_reason) else { return };
+
+        let (at, since) = (self.time(step.at), self.time(origin.at));
+        let args: Args<'_> = &[("at", &at), ("since", &since), ("event", &origin.text)];
+        problem.reasons.push(self.remark(EpisodeText::BeganEarlier, args));
     }
 }

@@ -63,11 +63,17 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
     // Replaying a large cluster would take too long, so a large run is explained at its end instead.
     let replay = (at < run.now() && !run.is_large()).then(|| run.replay_until(at)).flatten();
     let run = replay.as_ref().unwrap_or(run);
-    let explanations = failures.iter().map(|(_, subject)| explain(run, subject, lang));
+    let explainer = Explainer::new(run, lang)?;
+    let explain_with_start = |subject: &Subject| {
+        let mut explanation = explain(run, subject, lang);
+        explainer.add_episode_start(&mut explanation);
+        explanation
+    };
+    let explanations = failures.iter().map(|(_, subject)| explain_with_start(subject));
     let mut explanations = explanations.filter(|explanation| !explanation.diagnosis.is_empty());
     let mut first = explanations
         .next()
-        .or_else(|| (!is_past).then(|| explain(run, &Subject::Cluster, lang)))?;
+        .or_else(|| (!is_past).then(|| explain_with_start(&Subject::Cluster)))?;
     first.diagnosis.extend(explanations.flat_map(|explanation| explanation.diagnosis));
     first.diagnosis.truncate(MAX_SUBJECTS);
     for autoscaler in autoscalers_behind(run, report, lang) {

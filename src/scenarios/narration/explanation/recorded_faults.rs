@@ -5,7 +5,8 @@
 //! of a machine that is already cut off, is never returned.
 
 use crate::api::{Kind, Object, ObjectKey};
-use crate::kernel::{KernelNote, Slot};
+use crate::cluster::EtcdVoters;
+use crate::kernel::{KernelNote, OrderedMap, OrderedSet, Slot};
 use crate::observe::{FactId, FactKind};
 use crate::wire::{FaultEffect, FaultKind, Note};
 
@@ -29,7 +30,53 @@ pub(super) fn earliest_causes<'f>(
     if causes.len() < count { Vec::new() } else { causes[..count].concat() }
 }
 
+/// The largest number of working voters that one of them reaches, including itself.
+pub(super) fn largest_group(
+    voters: &EtcdVoters,
+    works: impl Fn(Slot) -> bool,
+    is_cut: impl Fn(Slot, Slot) -> bool,
+) -> usize {
+    let working = || voters.started.iter().copied().filter(|slot| works(*slot));
+    working().map(|from| working().filter(|to| !is_cut(from, *to)).count()).max().unwrap_or(0)
+}
+
 impl Explainer<'_> {
+    /// The first stops and partitions that together cost etcd its quorum and still last, earliest first. Empty if
+    /// the recorded faults alone would leave a quorum.
+    pub(super) fn faults_behind_lost_quorum(&self, voters: &EtcdVoters) -> Vec<FactId> {
+        let (mut stops, mut cuts) = (OrderedMap::new(), OrderedMap::new());
+        for (index, &slot) in voters.started.iter().enumerate() {
+            let stop = (!self.is_running(slot)).then(|| self.stop_fault(slot)).flatten();
+            if let Some(fault) = stop.and_then(|stop| self.requested_stop(stop, slot)) {
+                stops.insert(slot, fault);
+            }
+            for &peer in &voters.started[..index] {
+                for fault in self.cutting_faults(slot, &[peer], 1) {
+                    cuts.insert((slot, peer), fault);
+                    cuts.insert((peer, slot), fault);
+                }
+            }
+        }
+        let cost_quorum = |faults: &[FactId]| {
+            let is_among = |fault: Option<&FactId>| fault.is_some_and(|id| faults.contains(id));
+            let works = |slot: Slot| !is_among(stops.get(&slot));
+            let alive = largest_group(voters, works, |a, b| is_among(cuts.get(&(a, b))));
+            alive + voters.unstarted.len() < voters.majority()
+        };
+
+        let all: OrderedSet<FactId> = stops.values().chain(cuts.values()).copied().collect();
+        let all: Vec<FactId> = all.into_iter().collect();
+        let count = (1..=all.len()).find(|count| cost_quorum(&all[..*count])).unwrap_or(0);
+        let mut needed = all[..count].to_vec();
+        for fault in &all[..count] {
+            let others: Vec<FactId> = needed.iter().copied().filter(|id| id != fault).collect();
+            if cost_quorum(&others) {
+                needed = others;
+            }
+        }
+        needed
+    }
+
     /// The fault, or the process's own report of its exit, with which a process stopped. `None` if it runs.
     pub(super) fn stop_fault(&self, slot: Slot) -> Option<FactId> {
         for (id, note) in self.notes_except_requests(self.end()) {

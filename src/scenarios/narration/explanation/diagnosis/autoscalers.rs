@@ -22,6 +22,7 @@ crate::simulation_texts::texts! {
         NeverScalesUp { tr: "{scaler}, yük ne kadar artarsa artsın CPU ölçümüne göre pod ekleyemez", en: "{scaler} cannot scale up on CPU, however high the load is" },
         MetricUnusable { tr: "{scaler}, {metric} ölçümüne göre ölçekleme yapamıyor", en: "{scaler} cannot scale on {metric}" },
         NoScaleDown { tr: "{scaler}, {metric} ölçümü alınamadıkça pod sayısını azaltamaz", en: "{scaler} cannot scale down while {metric} is missing" },
+        HeldBefore { tr: "ölçümler kesilmeden önce de, {since} anından beri maxReplicas ({max}) sınırına takılıyordu", en: "maxReplicas ({max}) had held it back since {since}, before it lost its metrics" },
         NotComputing { tr: "{scaler}, lider denetleyici yöneticisi olmadığı için hesap yapmıyor", en: "{scaler} computes nothing while no controller manager leads" },
         DilutedUtilization { tr: "kullanım, bütün konteynerlerin toplam talebine ({total}) oranlanır; bunun {request} kadarı {other} konteynerinin. {container} konteyneri, sınırında ({limit}) çalışırken bile bu toplamın ancak {share} kadarını kullanır", en: "utilization is relative to the requests of all containers ({total}), of which container {other} has {request}; even at its limit ({limit}), container {container} uses only {share} of that total" },
     }
@@ -98,7 +99,12 @@ impl Explainer<'_> {
         };
         let unreachable = is_resource_metric
             .then(|| self.unreachable_target(scaler, &decision_history(self.run, scaler)));
-        Some(inactive.because([reason]).because(unreachable.flatten()))
+        let held = self.limit_before_lost_metrics(scaler, self.now).map(|start| {
+            let args: Args<'_> =
+                &[("max", &scaler.spec.max_replicas), ("since", &self.time(start.at))];
+            self.remark(ObstacleDiagnosis::HeldBefore, args)
+        });
+        Some(inactive.because([reason]).because(unreachable.flatten()).because(held))
     }
 
     /// Reports a missing metric beside a working one. The autoscaler is then inactive only because the working

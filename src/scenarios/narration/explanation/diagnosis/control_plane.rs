@@ -12,7 +12,7 @@ use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 use crate::wire::{FaultEffect, FaultKind};
 
-use super::recorded_faults::earliest_causes;
+use super::recorded_faults::{earliest_causes, largest_group};
 use super::{Args, Condition, Explainer, Finding, FindingLevel, STARTUP_TIME};
 
 const SCHEDULER: &str = "kube-scheduler";
@@ -133,18 +133,15 @@ impl Explainer<'_> {
     /// Reports that the largest group of etcd's members that can work together is no majority.
     pub(crate) fn lost_quorum(&self) -> Option<Finding> {
         let (links, voters) = (self.run.sim().links(), self.all_voters());
-        let running = || voters.started.iter().filter(|slot| self.is_running(**slot));
-        let reachable = |from: &Slot| running().filter(|to| !links.severs(*from, **to)).count();
-        let (alive, quorum) = (running().map(reachable).max().unwrap_or(0), voters.majority());
+        let alive = largest_group(&voters, |slot| self.is_running(slot), |a, b| links.severs(a, b));
+        let quorum = voters.majority();
         if voters.count() == 0 || alive >= quorum {
             return None;
         }
         let args: Args<'_> = &[("alive", &alive), ("all", &voters.count()), ("quorum", &quorum)];
         let mut problems = self.member_problems();
         problems.extend(voters.unstarted.iter().map(|number| self.unstarted_member(*number)));
-        // A slow member still votes, and a member that fails after the quorum is lost does not cause that.
-        let absent = problems.iter().filter(|one| !matches!(one.condition, Condition::SlowDisk(_)));
-        let recorded = earliest_causes(absent, voters.count() - quorum + 1);
+        let recorded = self.faults_behind_lost_quorum(&voters);
         let latest_fault = || problems.iter().filter_map(|problem| problem.cause).max();
         let cause = recorded.iter().max().copied().or_else(latest_fault);
         let finding = self.problem(ControlPlaneDiagnosis::NoQuorum, args);
