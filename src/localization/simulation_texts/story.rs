@@ -42,6 +42,7 @@ crate::texts! {
         LoadCycles { tr: "yük {span} süren döngülerle inip çıkıyor (istek/s): {names}", en: "the load rises and falls every {span} (requests/s): {names}" },
         Elected { tr: "{member}, {votes}/{voters} oyla etcd lideri seçildi (dönem {term})", en: "{member} was elected leader of etcd (term {term}, {votes} of {voters} vote(s))" },
         Leaderless { tr: "etcd {span} lidersiz kaldı", en: "no leader for {span}" },
+        QuorumLost { tr: "etcd yazamıyor: çoğunluğu yitirdi", en: "etcd accepts no writes: it has lost its quorum" },
         NoMajority { tr: "adaylar çoğunluğu sağlayamadı (dönem {terms}): {names}", en: "candidates without a majority (term {terms}): {names}" },
         RequestsLost { tr: "{service} servisine giden {lost} istek kayboldu ({why})", en: "{lost} request(s) to service {service} (was|were) lost ({why})" },
         StillLost { tr: "koşu bittiğinde kayıplar sürüyordu", en: "losses go on at the end" },

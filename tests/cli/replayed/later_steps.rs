@@ -47,6 +47,37 @@ fn crash_of_the_scheduler_becomes_a_cause_once_a_node_would_take_the_pod() {
 }
 
 #[test]
+fn lack_of_cpu_from_the_start_is_still_a_reason_after_the_scheduler_has_crashed() {
+    let large = deployment("web", &json!({"resources": {"requests": {"cpu": "200"}}}));
+    let text = Scenario::new("too-large", vec![large, service("web", "web", 80)], r#"until: "2m""#)
+        .step(60, "crash(scheduler(1))")
+        .text(&["run"]);
+    let diagnosis = text.split_once("Diagnosis").unwrap().1.split_once("cause: ").unwrap().0;
+    assert!(diagnosis.contains("200") && diagnosis.contains("no scheduler leads"), "{text}");
+    assert_eq!(text.matches("came after the problem").count(), 1, "{text}");
+}
+
+#[test]
+fn wait_for_an_eviction_goes_on_when_one_taint_replaces_another() {
+    let text = web("swapped-taint", r#"until: "5m""#)
+        .step(40, r#"pause(runtime("n1"))"#)
+        .step(200, r#"crash(kubelet("n1"))"#)
+        .text(&["explain", "node/n1"]);
+    assert!(text.contains("waiting from 73.7 s until 373.7 s"), "{text}");
+}
+
+#[test]
+fn lost_quorum_is_not_told_with_the_members_that_failed_later() {
+    let fields = r#"until: "30s", cluster: (control_planes: 0, etcd: 3, nodes: [])"#;
+    let text = Scenario::new("three-crashes", Vec::new(), fields)
+        .step(10, "crash(etcd(1))")
+        .step(12, "crash(etcd(2))")
+        .step(14, "crash(etcd(3))")
+        .text(&["run"]);
+    assert!(text.contains("12.0 s ✖ etcd accepts no writes: it has lost its quorum"), "{text}");
+}
+
+#[test]
 fn shutdown_is_not_later_than_the_problem_that_it_began() {
     let fields = r#"until: "3m", cluster: (settings: {"kubelet.shutdownGracePeriod": "30s"})"#;
     let scenario = web("shutdown", fields).step(30, r#"shut_down(node: "n1")"#);
@@ -209,7 +240,7 @@ fn autoscaler_is_named_once_and_with_its_reason() {
             .step(20, &kubectl(r#"patch hpa web -p '{"spec":{"maxReplicas":2}}'"#))
             .text(&["run", "-q"]);
         assert!(text.contains("because horizontalpodautoscaler/web computes"), "{text}");
-        assert_eq!(text.contains("keeps deployment/web at 2 pods"), has_own_line, "{text}");
+        assert_eq!(text.contains("web at 2 pods (maxReplicas)"), has_own_line, "{text}");
     }
 }
 

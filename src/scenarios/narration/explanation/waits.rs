@@ -245,15 +245,17 @@ impl Explainer<'_> {
     /// The start and the length of the time for which a pod stays on a node that has a `NoExecute` taint.
     fn toleration_period(&self, pod: &Pod, node: &Node, before: FactId) -> Option<(SimTime, Span)> {
         let taints = no_execute_taints(&node.spec.taints);
-        let taint = taints.first()?;
         let TolerationTime::For(length) = toleration_time(&taints, &pod.spec.tolerations) else {
             return None;
         };
-        // `kubectl taint` does not set `timeAdded`.
-        let added = taints.iter().filter_map(|taint| taint.time_added).min().map(|time| time.0);
-        let added = added.or_else(|| {
-            Some(self.time_of(self.taint_added(&node.metadata.name, taint, before)?))
-        })?;
+        // `kubectl taint` does not set `timeAdded`, and the timer goes on if one taint replaces another.
+        let started = self.transition(before, &node.metadata.key(), |node: &Node| {
+            let time =
+                toleration_time(&no_execute_taints(&node.spec.taints), &pod.spec.tolerations);
+            matches!(time, TolerationTime::For(_))
+        });
+        let stamps = taints.iter().filter_map(|taint| Some(taint.time_added?.0));
+        let added = stamps.chain(started.map(|id| self.time_of(id))).min()?;
         Some((
             pod.metadata.creation_timestamp.map_or(added, |created| created.0.max(added)),
             length,

@@ -86,8 +86,16 @@ impl Story {
         let fault = outage.cause.and_then(|id| run.seen()?.facts.get(id));
         // A change of the membership can lose the quorum long after the last fault.
         let at = fault.map(|fault| fault.at).filter(|at| *at >= checked_at);
-        let text = (LineSeverity::Bad, outage.text);
-        self.timeline.add(StoryLine::sentence(at.unwrap_or(run.now()), text));
+        let at = at.unwrap_or(run.now());
+
+        // The finding counts the members that work now, and more of them may have failed since.
+        let mut faults = outage.reasons.iter().filter_map(|one| run.seen()?.facts.get(one.cause?));
+        let line = if faults.any(|fault| fault.at > at) {
+            StoryLine::new(at, LineSeverity::Bad, StoryText::QuorumLost, &[])
+        } else {
+            StoryLine::sentence(at, (LineSeverity::Bad, outage.text))
+        };
+        self.timeline.add(line);
     }
 }
 

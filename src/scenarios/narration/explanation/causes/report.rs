@@ -217,7 +217,10 @@ impl Causes {
         }
         let conclusions = problems.iter().filter_map(|problem| self.conclusion(problem));
         let is_partial = conclusions.clone().any(|conclusion| conclusion.is_partial);
-        for line in conclusions.clone().flat_map(|one| self.later_lines(one, run, lang)) {
+        // The symptoms of one problem begin a few milliseconds apart.
+        let mut distinct: Vec<&Conclusion> = conclusions.clone().collect();
+        distinct.dedup_by(|one, other| one.later == other.later);
+        for line in distinct.into_iter().flat_map(|one| self.later_lines(one, run, lang)) {
             lines.extend((!lines.contains(&line)).then_some(line));
         }
         let contributions = conclusions.flat_map(|conclusion| &conclusion.contributions);

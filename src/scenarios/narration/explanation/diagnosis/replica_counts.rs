@@ -12,7 +12,7 @@ use super::{Args, Explainer, Finding, name};
 
 crate::simulation_texts::texts! {
     enum ReplicaCountText {
-        Keeps { tr: "{scaler}, {object} için pod sayısını {count} olarak tutuyor", en: "{scaler} keeps {object} at {count} pod(s)" },
+        Keeps { tr: "{scaler}, {object} için pod sayısını {count} olarak tutuyor{limit}", en: "{scaler} keeps {object} at {count} pod(s){limit}" },
     }
 }
 
@@ -101,10 +101,12 @@ impl<'r> Explainer<'r> {
 
     fn kept_replicas(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let (key, (kind, target)) = (scaler.metadata.key(), scale_target(scaler));
+        let count = self.model.get(kind, &target)?.replicas()?;
         let args: Args<'_> = &[
             ("scaler", &name(Kind::HorizontalPodAutoscaler, &key)),
             ("object", &name(kind, &target)),
-            ("count", &self.model.get(kind, &target)?.replicas()?),
+            ("count", &count),
+            ("limit", &if count == scaler.spec.max_replicas { " (maxReplicas)" } else { "" }),
         ];
         // The status of an autoscaler is stale while its controller does not run.
         let reason = self

@@ -115,7 +115,10 @@ impl<'r> Explainer<'r> {
             let node_of = |pod: &Pod| (!pod.is_terminal()).then(|| pod.spec.node_name.clone());
             let has_moved = old.and_then(node_of).unwrap_or_default()
                 != new.and_then(node_of).unwrap_or_default();
-            has_moved || matches!(change.kind, Kind::PersistentVolume | Kind::PersistentVolumeClaim)
+            // Mirror pods appear after the first decisions, and make no room.
+            let is_new_system_pod = old.is_none() && new.is_some_and(is_system_pod);
+            has_moved && !is_new_system_pod
+                || matches!(change.kind, Kind::PersistentVolume | Kind::PersistentVolumeClaim)
         });
         let still_rejects = |rule: &NodeRejection, node: &Node| {
             if rule.cause == RejectionCause::Cordon {
