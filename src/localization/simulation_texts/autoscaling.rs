@@ -53,6 +53,7 @@ crate::texts! {
         Value { tr: "{metric} ölçümü {value}; hedef {target}", en: "{metric} was {value}; the target is {target}" },
         OtherWorkloads { tr: "{target} seçicisi ({selector}) başka podlara da uyuyor; ölçekleyici onları da ölçüyor: {names}", en: "the selector of {target} ({selector}) also matches the pods of {names}, and the autoscaler measures them too" },
         Load { tr: "yük: saniyede {rate} istek", en: "the load was {rate} requests per second" },
+        Lag { tr: "son ölçüm alınırken saniyede {before} istek geliyordu; şimdi {rate} istek geliyor", en: "its latest measurement was taken at {before} requests per second, and the load is now {rate}" },
         LoadRose { tr: "yük arttı: saniyede {before} istek gelirken bu sayı {since} anından başlayarak {rate} oldu", en: "the load rose from {before} to {rate} requests per second, starting at {since}" },
         LoadFell { tr: "yük azaldı: saniyede {before} istek gelirken bu sayı {since} anından başlayarak {rate} oldu", en: "the load fell from {before} to {rate} requests per second, starting at {since}" },
     }

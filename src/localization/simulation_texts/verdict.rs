@@ -148,7 +148,7 @@ crate::texts! {
             tr: "{revisions} yazma, {elections} seçim, lidersiz geçen süre {leaderless}",
             en: "{revisions} write(s), {elections} election(s), {leaderless} without a leader",
         },
-        Latency { tr: "gecikme ({client})", en: "latency ({client})" },
+        Latency { tr: "yanıtlardaki gecikme ({client})", en: "latency of answers ({client})" },
         LatencyText { tr: "ortanca {median}, p99 {tail}, en uzun {max}", en: "median {median}, p99 {tail}, maximum {max}" },
         Requests { tr: "istekler ({service})", en: "requests ({service})" },
         RequestsText {

@@ -245,6 +245,24 @@ fn autoscaler_is_named_once_and_with_its_reason() {
 }
 
 #[test]
+fn autoscaler_that_has_just_added_pods_is_not_said_to_keep_them() {
+    let expectation = r#"always(that: pods(of: "deployment/web", at_most: 2), from: "30s")"#;
+    let text = autoscaled("grown", 40, &[], expectation).text(&["run", "-q"]);
+    assert!(text.contains("1 did not") && !text.contains("keeps deployment/web"), "{text}");
+}
+
+#[test]
+fn autoscaler_is_told_with_the_outage_or_the_lag_that_holds_it_back() {
+    let expectation = r#"eventually(that: ready("deployment/web", 4), from: "90s", within: "10s")"#;
+    let scenario = autoscaled("held-back", 5, &[], expectation)
+        .step(90, r#"load_change("users", constant(40))"#);
+    let text = scenario.text(&["run", "-q"]);
+    assert!(text.contains("taken at 5 requests per second, and the load is now 40"), "{text}");
+    let text = scenario.step(70, "crash(controller_manager(1))").text(&["run", "-q"]);
+    assert!(text.contains("at 2 pods because no controller manager leads"), "{text}");
+}
+
+#[test]
 fn rise_of_the_load_is_dated_by_its_step() {
     let scenario =
         autoscaled("load-step", 5, &[], "").step(90, r#"load_change("users", constant(40))"#);
@@ -258,7 +276,7 @@ fn client_is_explained_with_its_latency_once_a_fault_has_slowed_requests() {
         .step(30, r#"slow_app("deployment/web", by: "300ms")"#);
     assert!(!scenario.text(&["explain", "users", "--at", "25s"]).contains("latency"));
     let text = scenario.text(&["explain", "users"]);
-    assert!(text.contains("; latency: median 3"), "{text}");
+    assert!(text.contains("; latency of answers: median 3"), "{text}");
 }
 
 #[test]

@@ -253,6 +253,24 @@ fn describe_load(load: &ClientLoad, decision: &ScalingDecision, lang: Lang) -> S
     ScalingCauseText::Load.fill(lang, &[("rate", rate)]) + &client_shares(load, middle, lang)
 }
 
+/// Says that the load has grown by more than a tenth since the samples of the latest decision.
+pub(crate) fn describe_lag(
+    run: &Run,
+    scaler: &HorizontalPodAutoscaler,
+    decision: &ScalingDecision,
+    lang: Lang,
+) -> Option<String> {
+    decision.deciding_metric().filter(|reading| reading.is_cpu())?;
+    let (kind, key) = scale_target(scaler);
+    let load = ClientLoad::for_workload(run, (kind, &key))?;
+    let (start, end) = last_sample_period(run, scaler, decision);
+    let before = load.total_rate(start + end.since(start) / 2);
+    let rate = load.total_rate(run.now());
+    let args = [("before", before), ("rate", rate)]
+        .map(|(name, rate)| (name, ValueUnit::Rate.format_value(lang, rate)));
+    (rate.saturating_sub(before) > before / 10).then(|| ScalingCauseText::Lag.fill(lang, &args))
+}
+
 /// The rate of each client in parentheses, if several send requests.
 fn client_shares(load: &ClientLoad, at: SimTime, lang: Lang) -> String {
     let mut shares = Vec::new();

@@ -26,8 +26,8 @@ mod metric;
 mod other_workloads;
 mod sentences;
 
-pub(crate) use causes::split_by_cause;
 pub use causes::{decision_behind, describe_decision};
+pub(crate) use causes::{describe_lag, split_by_cause};
 pub use cpu_ceiling::CpuCeiling;
 pub(crate) use decision::decision_in_status;
 pub use decision::{ScalingDecision, ScalingLimit, decision_history};

@@ -81,8 +81,11 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
         if flatten(others).iter().any(|(_, reason)| reason.object == autoscaler.object) {
             continue;
         }
-        // The new finding includes whatever the diagnosis has said about that autoscaler.
-        first.diagnosis.retain(|finding| finding.object != autoscaler.object);
+        // The new finding includes whatever the diagnosis has said about that autoscaler and its reasons.
+        first.diagnosis.retain(|finding| {
+            finding.object != autoscaler.object
+                && autoscaler.reasons.iter().all(|reason| reason.text != finding.text)
+        });
         first.diagnosis.push(autoscaler);
     }
     first.remarks.clear();

@@ -3,7 +3,7 @@
 //! Such a workload has all the pods that it wants, so no other rule reports anything.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey};
-use crate::autoscaling::{decision_history, scale_target};
+use crate::autoscaling::{decision_history, describe_lag, scale_target};
 use crate::cluster::ElectionGroup;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
@@ -99,8 +99,14 @@ impl<'r> Explainer<'r> {
         scalers.find(|scaler| scale_target(scaler) == *workload)
     }
 
+    /// `None` if the autoscaler has just added pods.
     fn kept_replicas(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let (key, (kind, target)) = (scaler.metadata.key(), scale_target(scaler));
+        let history = decision_history(self.run, scaler);
+        if history.last().is_some_and(|last| last.rescaled && last.desired > last.current) {
+            return None;
+        }
+
         let count = self.model.get(kind, &target)?.replicas()?;
         let args: Args<'_> = &[
             ("scaler", &name(Kind::HorizontalPodAutoscaler, &key)),
@@ -113,7 +119,11 @@ impl<'r> Explainer<'r> {
             .group_outage(ElectionGroup::Controllers)
             .or_else(|| self.autoscaler_finding(scaler))
             .or_else(|| self.scaling_remark(scaler));
-        let finding = self.in_progress(ReplicaCountText::Keeps, args).because(reason);
+        let lag = history.last().and_then(|last| describe_lag(self.run, scaler, last, self.lang));
+        let finding = self
+            .in_progress(ReplicaCountText::Keeps, args)
+            .because(reason)
+            .because(lag.map(Finding::footnote));
         Some(finding.about(Kind::HorizontalPodAutoscaler, &key))
     }
 }
