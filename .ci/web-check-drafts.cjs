@@ -30,7 +30,7 @@ async function edit(page, line) {
 /** @param {Tab} page @param {string} label @param {string} comment */
 async function findKept(page, label, comment) {
   await page.click("#tab-editor");
-  await page.locator("#editor .files button", { hasText: `${label} (kept)` }).last().click();
+  await page.locator("#editor .files button", { hasText: `${label} (kept` }).last().click();
   await editorShows(page, comment);
 }
 

@@ -5,11 +5,16 @@ const { execFileSync } = require("node:child_process");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
+const { strFromU8, unzipSync } = require("fflate");
 
 /** @typedef {import("playwright-core").Page} Tab */
 
 /** @param {string} id @param {string} file */
 const courseFile = (id, file) => fs.readFileSync(path.join(__dirname, "../scenarios/exercises", id, file), "utf8");
+
+const TICKETS = "01-a-sefe-devredin";
+const SOLUTION = courseFile(TICKETS, "solution/bilet.yaml");
+const WRONG = SOLUTION.replace("replicas: 3", "replicas: 1");
 
 /** One browser profile, and a folder for its downloads. It keeps the engine when it is emptied, which saves seconds. */
 class Profile {
@@ -172,6 +177,24 @@ async function changeLanguage(page) {
   await page.waitForLoadState();
 }
 
+/** @param {string} archive */
+const textsOf = (archive) => Object.values(unzipSync(fs.readFileSync(archive))).map((bytes) => strFromU8(bytes)).join("\n");
+
+/** @param {Profile} profile @param {string} id */
+async function openExercise(profile, id) {
+  const page = await profile.open(`en/workbench.html#exercise=${id}`);
+  await page.locator("#task > .actions button").first().waitFor();
+  return page;
+}
+
+/** @param {Profile} profile */
+async function solveTickets(profile) {
+  const page = await openExercise(profile, "01-a");
+  await write(page, SOLUTION);
+  assert.ok(await check(page));
+  return page;
+}
+
 /** Runs checks by name, each in the emptied profile, and reports all that fail. @param {Profile} profile @param {Record<string, (profile: Profile) => Promise<void>>} checks */
 async function runChecks(profile, checks) {
   const failed = [];
@@ -186,4 +209,4 @@ async function runChecks(profile, checks) {
   assert.deepEqual(failed, []);
 }
 
-module.exports = { Profile, annotate, changeLanguage, check, choose, courseFile, isLive, runChecks, shell, shows, startOver, write };
+module.exports = { Profile, SOLUTION, TICKETS, WRONG, annotate, changeLanguage, check, choose, courseFile, isLive, openExercise, runChecks, shell, shows, solveTickets, startOver, textsOf, write };

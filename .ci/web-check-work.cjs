@@ -3,36 +3,16 @@
 const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const path = require("node:path");
-const { strFromU8, unzipSync, zipSync } = require("fflate");
-const { Profile, annotate, changeLanguage, check, choose, courseFile, isLive, runChecks, shell, shows, startOver, write } = require("./web-check-steps.cjs");
+const { zipSync } = require("fflate");
+const { Profile, SOLUTION, WRONG, annotate, changeLanguage, check, choose, isLive, openExercise, runChecks, shell, shows, solveTickets, startOver, textsOf, write } = require("./web-check-steps.cjs");
+const { CHECKED_WORK } = require("./web-check-answers.cjs");
 const { EXAM_REPAIR } = require("./web-check-course.cjs");
 
 /** @typedef {import("playwright-core").Page} Tab */
 /** @typedef {InstanceType<typeof Profile>} Browser */
 
-const TICKETS = "01-a-sefe-devredin";
-const SOLUTION = courseFile(TICKETS, "solution/bilet.yaml");
-const WRONG = SOLUTION.replace("replicas: 3", "replicas: 1");
 const CHAPTER = "en/01-orkestra-sefi.html";
 const LIST = "kubectl get configmaps -o name";
-
-/** @param {string} archive */
-const textsOf = (archive) => Object.values(unzipSync(fs.readFileSync(archive))).map((bytes) => strFromU8(bytes)).join("\n");
-
-/** @param {Browser} profile @param {string} id */
-async function openExercise(profile, id) {
-  const page = await profile.open(`en/workbench.html#exercise=${id}`);
-  await page.locator("#task > .actions button").first().waitFor();
-  return page;
-}
-
-/** @param {Browser} profile */
-async function solveTickets(profile) {
-  const page = await openExercise(profile, "01-a");
-  await write(page, SOLUTION);
-  assert.ok(await check(page));
-  return page;
-}
 
 /** Moves the items of an order question into this order. @param {Tab} page @param {string[]} items */
 async function arrange(page, items) {
@@ -399,6 +379,6 @@ const WORKSPACE = {
 };
 
 /** @param {() => Promise<Tab>} visitor @param {string} base @param {string | undefined} program */
-const keepWork = async (visitor, base, program) => runChecks(new Profile(await visitor(), base, program), { ...LOST_WORK, ...WRONG_STATE, ...WORKSPACE });
+const keepWork = async (visitor, base, program) => runChecks(new Profile(await visitor(), base, program), { ...LOST_WORK, ...WRONG_STATE, ...WORKSPACE, ...CHECKED_WORK });
 
 module.exports = { keepWork };

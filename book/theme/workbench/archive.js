@@ -1,7 +1,8 @@
 // Writes the workspace as a ZIP archive, and merges an archive or loose files into it.
 import { make } from "./dom.js";
 import { uncheckedIn } from "./memory.js";
-import { DRAFTS, NOTES, files, importedTimes, isPageFile, keep, originalOf, savedAt, write } from "./workspace.js";
+import { draftOf, labelOf, setAside } from "./versions.js";
+import { DRAFTS, NOTES, files, importedTimes, isPageFile, keep, namesIn, originalOf, savedAt, write } from "./workspace.js";
 
 export const BYTES_MAX = 64 << 20;
 export const TOO_LARGE = "{{Sayfa en çok 64 MiB'lık dosya açar; daha büyük dosyalar için kurulu programı kullanın.|The page opens up to 64 MiB; use the installed program for more.}}";
@@ -120,10 +121,29 @@ function isReadable(name, text) {
 
 /** Adds a draft, an answer or a note. If the workspace has another one, that stays. Returns the name of a kept version. @param {string} name @param {string} text */
 function adopt(name, text) {
-  if (!files.has(name)) write({ [name]: text });
+  const file = name.startsWith(DRAFTS) ? files.get(name.slice(DRAFTS.length)) : undefined;
+  // If the file here has stayed, a draft of the imported one does not apply to it.
+  const applies = file === undefined || file === JSON.parse(text).base;
+  if (!files.has(name) && applies) write({ [name]: text });
   else if (files.get(name) !== text && !name.startsWith(NOTES)) return keep(originalOf(name) ?? name, text, ".gelen");
   return undefined;
 }
+
+/** Hands files to the engine, and keeps each draft whose file they replace. Returns the kept versions. @param {Page.Host} host @param {Workbench.Upload[]} uploads */
+async function importFiles(host, uploads) {
+  const edited = namesIn(DRAFTS).map((name) => name.slice(DRAFTS.length)).map((path) => ({ path, before: files.get(path), draft: draftOf(path) }));
+  await host.importFiles(uploads);
+  const replaced = edited.filter(({ path, before, draft }) => draft && ![before, draft.base, draft.text].includes(files.get(path)));
+  return replaced.flatMap(({ path }) => setAside(DRAFTS + path) ?? []);
+}
+
+/** Says where the unchecked texts are that an import could not leave in the editor. @param {string[]} own @param {string[]} imported */
+const describeKept = (own, imported) => [
+  ...own.map((name) => `{{İçe aktarılan dosya, üzerinde çalıştığınız dosyanın yerini aldı. Burada yazdığınız metin saklandı|The import has replaced a file that you were editing. The text that you typed here is now}}: ${labelOf(name)}`),
+  ...own.map((name) => originalOf(name) ?? name).filter(draftOf).map((name) => `{{Düzenleyicide artık içe aktarılan taslak var|The editor now has the imported draft}}: ${labelOf(name)}`),
+  ...imported.map((name) => `{{Buradaki metniniz değişmedi. İçe aktarılan taslak ayrıca saklandı|Your text here stays. The imported draft differs, and is now}}: ${labelOf(name)}`),
+  "{{Bu sürümleri Çalışmam’dan okuyabilir ve geri yükleyebilirsiniz.|You can read and restore each version in My work.}}",
+].join("\n");
 
 /** @param {Page.Host} host @param {File[]} chosen Archives, or single files such as that of an exam. */
 export async function importWork(host, chosen) {
@@ -134,14 +154,14 @@ export async function importWork(host, chosen) {
     const entries = (await Promise.all(chosen.map(entriesOf))).flat();
     const pageName = (/** @type {string} */ name) => [name.slice(name.indexOf(".prova/"))].find(isPageFile);
     const others = entries.filter(([name]) => !pageName(name));
-    if (others.length) await host.importFiles(await Promise.all(others.map(([name, bytes]) => upload(name, bytes))));
+    const displaced = others.length ? await importFiles(host, await Promise.all(others.map(([name, bytes]) => upload(name, bytes)))) : [];
     const texts = entries.map(([path, bytes]) => ({ name: pageName(path) ?? "", bytes })).filter(({ name }) => name)
       .map(({ name, bytes }) => ({ name, text: new TextDecoder().decode(bytes) }));
     const damaged = texts.filter(({ name, text }) => !isReadable(name, text));
     const kept = texts.filter((file) => !damaged.includes(file)).flatMap(({ name, text }) => adopt(name, text) ?? []);
+    if (displaced.length + kept.length) host.tell(describeKept(displaced, kept));
     if (damaged.length) throw new Error(damaged.map(({ name }) => name).join(", "));
-    if (kept.length) host.tell(`{{Buradaki taslaklar farklı olduğu için korundu. İçe aktarılanlar saklanan sürümler arasında|The drafts here differ, and stay. The imported ones are among the kept versions}}: ${kept.join(", ")}`);
-    else if (!others.length) host.tell(`{{İçe aktarılan dosya sayısı|Files imported}}: ${entries.length}`);
+    if (!others.length && !kept.length) host.tell(`{{İçe aktarılan dosya sayısı|Files imported}}: ${entries.length}`);
   } catch (error) {
     host.tell(`{{Dosya okunamıyor:|The file cannot be read:}} ${error instanceof Error ? error.message : error}`);
   } finally {

@@ -8,7 +8,7 @@ import { bench, selectTab } from "./panel/panel.js";
 
 /** A quarter of the animation `sekil-loop`. */
 const STILL_MILLIS = 3500;
-const overlays = [find(".loading"), find("#notice")];
+const [loading, notice] = [find(".loading"), find("#notice")];
 /** @type {HTMLElement | undefined} */
 let current;
 /** What the reader last asked of the still. It is done once the run has reached the still's moment. @type {(() => unknown) | null} */
@@ -38,7 +38,8 @@ async function open(figure, act) {
   // A loop opens at the moment that it shows.
   const still = all(".still:not(.main)", figure).findLast((own) => own.offsetParent && Number(getComputedStyle(own).opacity) > 0.5) ?? find(".main", figure);
   const { spec, actions } = JSON.parse(find(".stills", figure).dataset.figure ?? "");
-  find(".poster", figure).append(bench, ...overlays);
+  find(".poster", figure).append(bench, loading);
+  find(".poster", figure).after(notice);
   selectTab("cluster");
   const styled = load("workbench.css").catch((error) => emit("failure", error.message));
   await Promise.all([styled, send({ do: "scene", id: figure.id, ...spec, at: Number(still.dataset.at), actions, script: figure.dataset.script ? "cut" : "replaceable" })]);

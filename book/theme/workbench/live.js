@@ -1,12 +1,15 @@
-// The parts of the workbench that load with the engine. Tells the engine which of them are visible.
+// The parts of the workbench that load with the engine. Tells the engine which of them are visible, and shows its messages.
 // The card is drawn first, because its height decides how much of the picture fits.
 import {} from "./panel/objects.js";
 import {} from "./panel/picture.js";
 import {} from "./panel/player.js";
 import {} from "./panel/editor.js";
+import {} from "./panel/checked-answer.js";
 import {} from "./panel/menu.js";
 import {} from "./panel/work-bar.js";
+import { button, make, prose } from "./dom.js";
 import { emit, on, send } from "./engine.js";
+import { dismiss, notify } from "./panel/notices.js";
 import { bench, isVisible } from "./panel/panel.js";
 
 /** Below this width the text of the wide drawing would be under 12 px. */
@@ -20,6 +23,10 @@ function report() {
   send({ do: "layout", ...layout });
 }
 
+on("message", ({ text, bad, anyway }) => notify(bad, make("p", {}, ...prose(text)), anyway && button("{{Yine de aç|Open anyway}}", () => {
+  dismiss();
+  send({ do: "link", fragment: anyway, anyway: true });
+})));
 on("layout", report);
 new ResizeObserver(report).observe(bench);
 emit("layout", null);

@@ -1,6 +1,6 @@
 // The workspace's files that only the pages read, such as the answers in forms and notes.
 import { load } from "./dom.js";
-import { ANSWERS, DRAFTS, NOTES, files, namesIn, originalOf, stored, storedKeys, write } from "./workspace.js";
+import { ANSWERS, DRAFTS, NOTES, files, namesIn, originalOf, storedKeys, write } from "./workspace.js";
 
 // Release 0.2.0 stored a prediction without a prefix.
 export const earlierKeys = () => storedKeys().filter((key) => /^(prova:page:|sahne-)/.test(key));
@@ -44,16 +44,6 @@ export function checksum(text) {
   let sum = 0;
   for (let index = 0; index < text.length; index++) sum = Math.imul(sum ^ text.charCodeAt(index), 16777619);
   return `${text.length}:${sum}`;
-}
-
-/** A display setting, which belongs to the device. With a value, it is stored if that is possible. @param {string} name @param {unknown} [value] */
-export function setting(name, value) {
-  try {
-    if (value !== undefined) localStorage.setItem(`prova:setting:${name}`, String(value));
-  } catch {
-    // The setting lasts as long as the page.
-  }
-  return stored(`prova:setting:${name}`);
 }
 
 /** Adds to what reload, Back and Forward restore. @param {object} fields */

@@ -1,6 +1,6 @@
 // The drafts of the workspace's files, and the way back to a kept version.
 import { read, save } from "./memory.js";
-import { DRAFTS, files, keep, originalOf, write } from "./workspace.js";
+import { DRAFTS, files, keep, namesIn, originalOf, write } from "./workspace.js";
 
 /** Removes a file, and keeps its text. Returns the name of the kept version. @param {string} name */
 export function setAside(name) {
@@ -11,14 +11,31 @@ export function setAside(name) {
   return version;
 }
 
-/** Makes a kept version the file again, and keeps the file's present text and its draft. @param {string} version */
-export function restore(version) {
+/** What tells a kept version from its file and from the file's other versions, such as ` (kept 2)`. Empty for any other name. @param {string} name */
+export function versionMark(name) {
+  const [, suffix, number] = /\.(eski|gelen)(?:-(\d+))?$/.exec(name) ?? [];
+  return suffix ? ` (${suffix === "eski" ? "{{saklanan|kept}}" : "{{içe aktarılan|imported}}"}${number ? ` ${number}` : ""})` : "";
+}
+
+/** A file's name without the folders that only sort the workspace. @param {string} name */
+export const labelOf = (name) => (originalOf(name) ?? name).replace(/^\.prova\/((drafts\/)?(\.prova\/)?(files\/|answers\/|workbench-run-)?)/, "").replace(/^alistirmalar\//, "") + versionMark(name);
+
+/** Makes a kept version the file again, or its draft, and keeps the file's present text and its draft. @param {string} version */
+export function restore(version, isDraft = false) {
   const [name, text] = [originalOf(version), files.get(version)];
   if (!name || text === undefined) return;
   const present = files.get(name) ?? text;
   if (present !== text) keep(name, present);
   setAside(DRAFTS + name);
-  write({ [name]: text, [version]: null });
+  const base = files.get(name) ?? "";
+  write({ ...isDraft && base !== text ? { [DRAFTS + name]: JSON.stringify({ base, text }) } : { [name]: text }, [version]: null });
+}
+
+/** Like `restore`, but an exercise's manifest or scenario comes back as a draft, because only a check may change a mark. @param {string} version */
+export function restoreUnchecked(version) {
+  const [name = "", folder = ""] = /^(alistirmalar\/[^/]+\/)(.*\.yaml|scenario\.ron)$/.exec(originalOf(version) ?? "") ?? [];
+  // A draft needs its file. The files of an untouched exercise are not stored.
+  restore(version, name !== "" && (files.has(name) || namesIn(folder).every(originalOf)));
 }
 
 /** @param {string} path @returns {{ base: string, text: string } | null} */

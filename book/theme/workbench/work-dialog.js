@@ -2,7 +2,7 @@
 import { download, exportWork, importWork } from "./archive.js";
 import { button, fill, make } from "./dom.js";
 import { ANSWERS, DRAFTS, NOTES, files, isAtRisk, originalOf, savedAt, write } from "./workspace.js";
-import { restore } from "./versions.js";
+import { labelOf, restoreUnchecked } from "./versions.js";
 
 /** The first group that matches a name lists it. Prova writes the files of the nameless group itself. @type {[string, RegExp][]} */
 const GROUPS = [
@@ -18,8 +18,6 @@ const GROUPS = [
 
 /** @param {string} name */
 export const shortName = (name) => name.split("/").pop() ?? name;
-/** A file's name without the folders that only sort the workspace. @param {string} name */
-const labelOf = (name) => (originalOf(name) ?? name).replace(/^\.prova\/((drafts\/)?(\.prova\/)?(files\/|answers\/|workbench-run-)?)/, "").replace(/^alistirmalar\//, "");
 
 /** What a person can read of a file. @param {string} name */
 function readableText(name) {
@@ -33,6 +31,9 @@ function readableText(name) {
   }
   return text;
 }
+
+/** Whether an answer is a journal that has commands: that of an incident, or those in an exam's file. */
+const hasJournal = () => [...files].some(([name, text]) => /^(alistirmalar\/[^/]+\/journal(\.solved)?\.txt|exam-.*\.json)$/.test(name) && /\w\(/.test(text));
 
 /** Whether the browser takes one more small text. */
 function canStore() {
@@ -48,7 +49,7 @@ function canStore() {
 /** @param {Page.Host} host @param {string} version */
 export async function restoreVersion(host, version) {
   if (version.startsWith("exam-")) await host.restoreExam(version);
-  else restore(version);
+  else restoreUnchecked(version);
 }
 
 /** @param {Page.Host} host @param {string} name @param {string | undefined} title @param {{ close(): void, refresh(): void }} dialog */
@@ -116,6 +117,8 @@ export async function showWork(host) {
     make("p", {}, "{{Çalışmanız yalnızca bu tarayıcıda saklanır. Başka bir tarayıcıya taşımak için dışa aktarın. İçe aktarma hiçbir şeyi silmez.|Your work is stored in this browser only. Export it to move it to another one. An import deletes nothing.}}"),
     make("div", "bar", Object.assign(button("{{Dışa aktar|Export}}", () => save(true), "main"), { id: "export" }), Object.assign(button("{{İçe aktar|Import}}", () => chooseImport(host, close)), { id: "import" })),
     make("p", {}, "{{Teslim ederken yalnızca yanıtlarınızı gönderin: dosyalarınızda, koşularınızda ve komut geçmişinizde Secret'lar olabilir.|To hand in, send your answers alone: your files, runs and command history can hold Secrets.}}"),
+    hasJournal() && make("p", {}, make("b", {}, "{{Ancak bir arızanın yanıtı, o kümeye gönderdiğiniz komutlardan oluşur.|The answer to an incident, however, consists of the commands that you sent to its cluster.}}"),
+      " {{Orada oluşturduğunuz Secret'lar ile yazdığınız parola ve token'lar, indireceğiniz dosyada da yer alır.|The Secrets that you created there, and any password or token that you typed, are in this download too.}}"),
     make("div", "bar", Object.assign(button("{{Yalnızca yanıtları indir|Download the answers alone}}", () => save(false)), { id: "answers" })),
     list);
   refresh();

@@ -8,7 +8,7 @@ import { bench, isVisible, present, selectTab } from "./panel.js";
 import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
 import { focusShell } from "./shell.js";
 import { DRAFTS, keep, originalOf, watch } from "../workspace.js";
-import { keepDraft, restore, setLapsedDraftAside, textOf } from "../versions.js";
+import { keepDraft, restoreUnchecked, setLapsedDraftAside, textOf, versionMark } from "../versions.js";
 
 /** @type {Page.EditorView | undefined} */
 let view;
@@ -83,7 +83,7 @@ function drawSettings(file) {
 function toolbar(file) {
   if (awaited) return [make("b", {}, awaited.label), button("{{Vazgeç|Cancel}}", () => release(cancelEdit)), button("{{Kaydet ve kapat|Save and close}}", () => release(finishEdit), "due")];
   const names = files().flatMap((own) => {
-    const labels = [own.readonly ? `${own.label} (${originalOf(own.path) ? "{{saklanan|kept}}" : "{{salt okunur|read-only}}"})` : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
+    const labels = [own.readonly ? own.label + (versionMark(own.path) || " ({{salt okunur|read-only}})") : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
     return labels.map((label, index) => {
       const name = button(label, () => (index > 0 || inner ? showPart(own, index - 1) : emit("file", own.name)), "plain");
       name.ariaPressed = String(own === file && index - 1 === (inner?.index ?? -1));
@@ -97,7 +97,7 @@ function toolbar(file) {
 
 /** @param {Workbench.File} version */
 async function restoreKept(version) {
-  restore(version.path);
+  restoreUnchecked(version.path);
   await send({ do: "layout" });
   emit("file", state.files?.find(({ path }) => path === originalOf(version.path))?.name ?? "");
 }
@@ -159,8 +159,8 @@ const refresh = debounced(0, () => draw().catch((error) => emit("failure", error
 on("files", refresh);
 on("file", refresh);
 on("layout", () => {
-  // The shell and the picture work on what the student sees in the editor.
-  if (bench.dataset.tab !== "editor") saveDrafts();
+  // The shell and the picture work on what the student sees in the editor. Saving an answer grades it, so that waits for a check.
+  if (bench.dataset.tab !== "editor" && !isGraded()) saveDrafts();
   refresh();
 });
 watch({ onChange: ({ name }) => (name.startsWith(DRAFTS) || originalOf(name)) && refresh() });

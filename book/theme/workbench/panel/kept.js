@@ -4,6 +4,7 @@ import { emit, send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 import { dismiss, notify } from "./notices.js";
 import { present } from "./panel.js";
+import { labelOf } from "../versions.js";
 import { files, keep, namesIn, originalOf, write } from "../workspace.js";
 
 const folder = () => state.place?.folder ?? "";
@@ -21,8 +22,7 @@ export function announce(version) {
     present("editor");
     emit("file", version);
   });
-  const label = originalOf(version)?.split("/").pop();
-  notify(false, make("p", {}, `${label}: {{önceki metniniz düzenleyicide saklanıyor.|your earlier text is kept in the editor.}}`), version.startsWith(folder()) && show);
+  notify(false, make("p", {}, `${labelOf(version).split("/").pop()}: {{önceki metniniz düzenleyicide saklanıyor.|your earlier text is kept in the editor.}}`), version.startsWith(folder()) && show);
 }
 
 /** @param {Workbench.File} file */

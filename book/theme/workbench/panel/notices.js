@@ -1,6 +1,6 @@
-// Shows the engine's download, its messages and its failures.
-import { all, button, fill, find, make, prose, say } from "../dom.js";
-import { on, send } from "../engine.js";
+// Shows notices, and the engine's download and failures.
+import { all, button, fill, find, make, say } from "../dom.js";
+import { on } from "../engine.js";
 
 /** A warning of lost work stays while other notices come and go. */
 export const dismiss = () => fill(find("#notice"), ...all("#notice > .lasting"));
@@ -18,10 +18,6 @@ export function notify(bad, ...content) {
   addNotice(...content).classList.toggle("bad", bad);
 }
 
-on("message", ({ text, bad, anyway }) => notify(bad, make("p", {}, ...prose(text)), anyway && button("{{Yine de aç|Open anyway}}", () => {
-  dismiss();
-  send({ do: "link", fragment: anyway, anyway: true });
-})));
 on("failure", (why) => {
   const text = `{{Benzetici çalışmıyor; kaydedilen çalışmanız duruyor.|The simulator is not running. Your stored work is safe.}} (${why})`;
   notify(true, make("p", {}, text), button("{{Yeniden başlat|Restart}}", () => location.reload()));

@@ -79,8 +79,3 @@ for (const menu of all(".bench #bolumler, #menu")) {
   addEventListener("click", (event) => event.composedPath().includes(find("summary", menu)) || menu.removeAttribute("open"));
   addEventListener("keydown", ({ key }) => key === "Escape" && menu.removeAttribute("open"));
 }
-// Safari lays its keyboard over the page instead of making the page smaller.
-visualViewport?.addEventListener("resize", () => {
-  const covered = visualViewport?.scale === 1 ? innerHeight - visualViewport.height - visualViewport.offsetTop : 0;
-  document.documentElement.style.setProperty("--keyboard", `${Math.max(0, covered)}px`);
-});

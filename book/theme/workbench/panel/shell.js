@@ -1,7 +1,7 @@
 // Connects the terminal to the engine's shell, and offers the keys that a phone's keyboard lacks.
 import { all, button, debounced, fill, find, make, say } from "../dom.js";
 import { emit, on, send, state } from "../engine.js";
-import { setting } from "../memory.js";
+import { setting } from "../settings.js";
 import { bench, isVisible, phone } from "./panel.js";
 
 const pane = find("#terminal");

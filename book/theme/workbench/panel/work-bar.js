@@ -1,4 +1,5 @@
 // Leads to Export, Import and the list of the workspace, and says when storing fails or two tabs have collided.
+import {} from "./insets.js";
 import { all, button, find, load, make } from "../dom.js";
 import { emit, on } from "../engine.js";
 import { addNotice, notify } from "./notices.js";
