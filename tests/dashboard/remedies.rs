@@ -174,6 +174,8 @@ fn card_begins_with_one_sentence_and_shows_the_whole_chain_on_request() {
         ["has been ready", "cause: at 60", "Phases", "104–404 s (300 s)", "tolerates", HELPED];
     let positions = parts.map(|part| text.find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
+    // The phases replace the timeline, so its heading would be empty.
+    assert!(text.contains("the whole causal chain") && !text.contains("What led to it"), "{text}");
 }
 
 #[test]

@@ -160,12 +160,17 @@ pub(super) fn card_blocks(
     }
     section(cx, &mut blocks, CauseViewText::Phases, phases);
     blocks.extend(replayed.remedy_blocks(cx));
+    let has_timeline = !entries.is_empty();
     if !explanation.chain.is_empty() {
         let key = replayed.why_key.map(|key| format!("{key}: ")).unwrap_or_default();
         let label = format!("{key}{}", CauseViewText::WholeChain.text(cx.lang));
         entries.push(ChainLink { target: Some(whole_chain()), ..line(0, Role::Accent, label) });
     }
-    section(cx, &mut blocks, CauseViewText::Causes, entries);
+    if has_timeline {
+        section(cx, &mut blocks, CauseViewText::Causes, entries);
+    } else if !entries.is_empty() {
+        blocks.push(Block::Chain(entries));
+    }
     let remarks = finding_links(cx, remarks, &Explanation::default());
     section(cx, &mut blocks, CauseViewText::Remarks, remarks);
     section(cx, &mut blocks, CauseViewText::OtherProblems, others);
