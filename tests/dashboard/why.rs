@@ -119,6 +119,13 @@ fn service_that_the_headline_reports_is_not_called_healthy() {
 }
 
 #[test]
+fn cluster_with_a_slow_link_is_explained_with_the_latency_of_its_clients() {
+    let line = r#"do slow_link(outside, node("n1"), latency: "20ms")"#;
+    let text = read(&mut play("scale-up", &[(73, line)], 98), "w");
+    assert!(text.contains("p99") && !text.contains("Nothing is wrong"), "{text}");
+}
+
+#[test]
 fn lost_request_is_blamed_on_the_crash_and_not_on_later_steps() {
     let intervened = play("node-failure", &[(140, UNUSED), (150, RECOVERY)], 153);
     let facts = intervened.run().seen().expect("an observation").facts.iter();

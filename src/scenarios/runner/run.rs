@@ -227,6 +227,13 @@ impl Run {
         &self.actions
     }
 
+    /// Whether a step or a user's action so far was a fault that can delay answers.
+    pub fn has_slowing_fault(&self) -> bool {
+        let planned = self.plan().steps.iter().map(|step| (step.at, &step.action.value));
+        let typed = self.actions().iter().map(|(at, entry)| (at, &entry.action));
+        planned.chain(typed).any(|(at, action)| at <= self.now() && action.slows_requests())
+    }
+
     /// The underlying simulation.
     pub fn sim(&self) -> &Sim<Cluster> {
         &self.sim

@@ -280,6 +280,14 @@ fn client_is_explained_with_its_latency_once_a_fault_has_slowed_requests() {
 }
 
 #[test]
+fn passing_run_reports_the_latency_after_a_node_was_frozen() {
+    let text = web("frozen-node", &format!(r#"until: "1m", {USERS}"#))
+        .step(30, r#"pause(node("n1"), for: "1500ms")"#)
+        .text(&["run"]);
+    assert!(text.contains("latency of answers (users): median"), "{text}");
+}
+
+#[test]
 fn failed_command_is_not_counted_as_an_object() {
     let scenario = web("failed-command", r#"until: "1m""#).step(20, &kubectl("delete pod absent"));
     let text = scenario.text(&["run"]);

@@ -47,6 +47,7 @@ use crate::context::StepContext;
 use crate::faults::{self, Fault, FaultTargets};
 use crate::kernel::Stream;
 use crate::simulation_texts::{Lang, LocalizedText};
+use crate::target::FaultTarget;
 use crate::wire::{FaultKind, FaultSubject};
 
 pub use dashboard_menu_actions::{OfferedAction, SelectedTarget};
@@ -257,6 +258,17 @@ pub fn action_label(word: &str, lang: Lang) -> &str {
 }
 
 impl Action {
+    /// Whether this is a fault that can delay answers. A frozen machine answers once it runs again.
+    pub const fn slows_requests(&self) -> bool {
+        if let Action::Pause(pause) = self {
+            return matches!(
+                pause.target.value,
+                FaultTarget::Node(_) | FaultTarget::Zone(_) | FaultTarget::HostOf(_)
+            );
+        }
+        matches!(self, Action::SlowApp(_) | Action::SlowLink(_))
+    }
+
     /// The typed command that sent this step, if it is a `request` that has one.
     pub fn typed_command(&self) -> Option<&str> {
         let Action::Request(request) = self else { return None };

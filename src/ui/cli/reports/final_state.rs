@@ -11,7 +11,6 @@ use crate::observe::{FactKind, Observation, is_system_pod};
 use crate::runner::{Run, RunReport};
 use crate::scenario::Plan;
 use crate::scenario::expect::Expectation;
-use crate::scenario::steps::Action;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
 use crate::ui_texts::story::StoryEnding;
@@ -33,7 +32,7 @@ pub(super) fn print_final_state(
     let (lang, plan, verbose) = (screen.lang, run.plan(), screen.options.verbose);
     let Some(observation) = run.seen() else { return };
     print_requests(observation, screen);
-    if is_about_latency(plan) {
+    if run.has_slowing_fault() || expects_slow_requests(plan) {
         print_latencies(observation, screen);
     }
     print_names(screen, StoryEnding::StillDown, &stopped_processes(run, observation));
@@ -170,11 +169,8 @@ fn print_requests(observation: &Observation, screen: &mut CliScreen) {
     }
 }
 
-/// Whether a fault slows requests, or an expectation says that something does.
-fn is_about_latency(plan: &Plan) -> bool {
-    let mut actions = plan.steps.iter().map(|step| &step.action.value);
-    actions.any(|action| matches!(action, Action::SlowApp(_) | Action::SlowLink(_)))
-        || plan.expect.iter().any(|expected| {
+fn expects_slow_requests(plan: &Plan) -> bool {
+    plan.expect.iter().any(|expected| {
             matches!(&expected.value, Expectation::Requests(spec) if spec.p99_at_least.is_some())
         })
 }

@@ -118,7 +118,7 @@ pub(crate) fn replayed_causes_page(
     let is_cluster = *target == whole_cluster();
     let note = match explanation.chain.len() {
         0 if is_cluster && !cx.hides_answers && explanation.is_well() => {
-            blocks.insert(0, prose(CauseViewText::NothingWrong.text(cx.lang).to_owned()));
+            blocks.splice(0..0, healthy_cluster_lines(cx).into_iter().map(prose));
             None
         }
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
@@ -254,6 +254,22 @@ fn view_specific_page(
         Target::Object(kind, key) => super::map::explanation_page(cx, *kind, key),
         Target::Fact(_) | Target::Process(_) | Target::Message(_) | Target::Moment(_) => None,
     }
+}
+
+/// What to say of a cluster without a diagnosis. No object shows a slow link, so only the clients' latency does.
+fn healthy_cluster_lines(cx: &ViewContext<'_>) -> Vec<String> {
+    const MAX_CLIENTS: usize = 3;
+    let clients = &cx.seen.metrics.clients;
+    if clients.is_empty() || !cx.run.has_slowing_fault() {
+        return vec![CauseViewText::NothingWrong.text(cx.lang).to_owned()];
+    }
+
+    let mut lines = vec![CauseViewText::Slowed.text(cx.lang).to_owned()];
+    for client in clients.keys().take(MAX_CLIENTS) {
+        let remarks = cx.explain(&Subject::Client(client.clone())).remarks;
+        lines.extend(remarks.into_iter().next().map(|summary| summary.text));
+    }
+    lines
 }
 
 /// An object's causal chain for embedding in another page, or `None` if no facts concern it.

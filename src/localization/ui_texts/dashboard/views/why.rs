@@ -38,6 +38,10 @@ crate::texts! {
             tr: "{key}: seçili çözümü (seçim yoksa ilkini) bu koşunun yanında bir dal olarak açar",
             en: "{key}: open the selected remedy, or else the first, beside this run",
         },
+        Slowed {
+            tr: "Hiçbir nesnede şu an sorun görünmüyor, ama bir arıza istekleri yavaşlatmış olabilir:",
+            en: "No object shows a problem now, but a fault may have slowed requests:",
+        },
         NothingWrong {
             tr: "Kümede şu an bir sorun yok. Bir podun ya da düğümün geçmişi için onu seçip yeniden sorun.",
             en: "Nothing is wrong in the cluster now. For the history of a pod or a node, select it and ask again.",

@@ -17,10 +17,10 @@ use crate::runtime::MissingAddress;
 use crate::simulation_texts::diagnosis::RequestDiagnosis;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::traffic::TrafficClient;
+use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;
 use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 use crate::wire::request_failure::FailureReason;
-use crate::wire::{FaultKind, Note};
 
 use super::explainer::format_selector;
 use super::services::{ingress_rules, own_labels};
@@ -92,9 +92,9 @@ impl<'r> Explainer<'r> {
 
     /// The latency of a client's answers so far, if there has been a fault that slows requests.
     fn latency_clause(&self, client: &Str) -> Option<String> {
-        self.latest_note(self.end(), |note| {
-            matches!(note, Note::Fault { kind: FaultKind::SlowApp | FaultKind::SlowLink, .. })
-        })?;
+        if !self.run.has_slowing_fault() {
+            return None;
+        }
         let latency = &self.observation.metrics.clients.get(client)?.latency;
         let percentile = |percent| Some(format_span(self.lang, latency.percentile(percent)?));
         let args: Args<'_> =
