@@ -260,6 +260,7 @@ fn autoscaler_is_told_with_the_outage_or_the_lag_that_holds_it_back() {
     assert!(text.contains("taken at 5 requests per second, and the load is now 40"), "{text}");
     let text = scenario.step(70, "crash(controller_manager(1))").text(&["run", "-q"]);
     assert!(text.contains("at 2 pods because no controller manager leads"), "{text}");
+    assert_eq!(text.matches("controller-manager-1 is down").count(), 1, "{text}");
 }
 
 #[test]

@@ -82,9 +82,10 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
             continue;
         }
         // The new finding includes whatever the diagnosis has said about that autoscaler and its reasons.
+        let included = flatten([&autoscaler]);
         first.diagnosis.retain(|finding| {
             finding.object != autoscaler.object
-                && autoscaler.reasons.iter().all(|reason| reason.text != finding.text)
+                && included.iter().all(|(_, reason)| reason.text != finding.text)
         });
         first.diagnosis.push(autoscaler);
     }

@@ -8,7 +8,7 @@ use crate::cluster::ElectionGroup;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 
-use super::{Args, Explainer, Finding, name};
+use super::{Args, Explainer, Finding, FindingLevel, name};
 
 crate::simulation_texts::texts! {
     enum ReplicaCountText {
@@ -119,7 +119,11 @@ impl<'r> Explainer<'r> {
             .group_outage(ElectionGroup::Controllers)
             .or_else(|| self.autoscaler_finding(scaler))
             .or_else(|| self.scaling_remark(scaler));
-        let lag = history.last().and_then(|last| describe_lag(self.run, scaler, last, self.lang));
+        let is_computing = reason.as_ref().is_some_and(|one| one.level == FindingLevel::Remark);
+        let lag = history
+            .last()
+            .filter(|_| is_computing)
+            .and_then(|last| describe_lag(self.run, scaler, last, self.lang));
         let finding = self
             .in_progress(ReplicaCountText::Keeps, args)
             .because(reason)
