@@ -1,4 +1,4 @@
-//! Tests that the sessions, a journal and a recording of release 0.13.0 still load and behave the same.
+//! Tests that the sessions, a journal, an exam file and a recording of release 0.13.0 still load and behave the same.
 //!
 //! That release stored each request of a loop as a step, and the path of a dashboard's manifest instead of its text.
 
@@ -41,4 +41,10 @@ fn a_recording_of_faults_and_commands_replays() {
     // The digests of a run may change between releases, which gives exit code 4.
     assert!([0, 4].contains(&output.code), "{output:?}");
     assert_eq!(output.json()["recorded_by"]["version"], "0.13.0");
+}
+
+#[test]
+fn an_exam_with_requests_and_a_deleted_pod_gets_the_same_grade() {
+    let grades = run_ok(&samples("exam"), "grade handed-in --exam codes.csv --csv");
+    assert!(grades.contains("Ada Lovelace,,,,100,100,graded,"), "{grades:?}");
 }
