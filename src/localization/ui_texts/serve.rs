@@ -89,7 +89,7 @@ crate::texts! {
         },
         Resume {
             tr: "kaydedilmiş oturumu kaldığı yerden sürdürür; dosya verilmezse .prova içindeki en yenisini açar",
-            en: "Continue a saved session at its end; without a file, the newest in .prova",
+            en: "Continue a saved session where you left it; without a file, the newest in .prova",
         },
         Resumed { tr: "{file} oturumu {now} anından devam ediyor", en: "continuing {file} at {now}" },
         NoSession {
