@@ -1,13 +1,14 @@
 //! Tests that a step which came after a problem began is told as such in causes, chains and verdicts.
 
 use prova_api::{Kind, ObjectKey};
+use prova_kernel::Span;
 use prova_narration::explanation::{
-    Problem, Relation, Subject, explain, explain_failure, find_causes,
+    Problem, Relation, Subject, WaitKind, explain, explain_failure, find_causes,
 };
 use prova_runner::Run;
 use prova_ui_texts::Lang;
 
-use super::{deployment, run_until};
+use super::{deployment, explain_named, run_until};
 
 const ETCD_ALONE: &str = "control_planes: 0, etcd: 3, nodes: []";
 const THREE_PLANES: &str = "control_planes: 3, etcd: 3";
@@ -71,6 +72,23 @@ fn crash_of_a_scheduler_that_could_not_lead_is_not_the_only_cause() {
     let steps = [(20, "crash(etcd(1))"), (50, "crash(scheduler(1))")];
     let found = told_steps(&run_with("cluster: (control_planes: 1)", &steps, 70), "scheduler");
     assert_eq!((found.causes, found.root), (vec![20, 50], Some(20)));
+}
+
+#[test]
+fn eviction_is_due_by_the_taint_that_started_its_timer() {
+    let fields = format!(
+        r##"cluster: (nodes: [(name: "n", count: 2)]), apply: [inline(r#"{}"#)]"##,
+        deployment("image: nginx:1.27", "nodeName: n1")
+    );
+    let steps = r#"(at: "40s", do: pause(runtime("n1"))), (at: "200s", do: crash(kubelet("n1")))"#;
+    let scenario = format!(r#"(title: "t", until: "8m", {fields}, steps: [{steps}])"#);
+    let settings = ["kube-apiserver.default-unreachable-toleration-seconds=500".to_owned()];
+    let explanation = explain_named(&run_until(&scenario, &settings, 300), "node/n1", Lang::En);
+    let waits = explanation.waits();
+    let wait = waits.iter().find(|wait| wait.kind == WaitKind::Toleration).expect("a wait");
+    assert!(wait.since.as_secs() < 100, "{wait:?}");
+    assert_eq!(wait.until, Some(wait.since + Span::secs(300)));
+    assert!(wait.setting.as_ref().is_some_and(|name| name.contains("not-ready")), "{wait:?}");
 }
 
 #[test]

@@ -242,29 +242,41 @@ impl Explainer<'_> {
         })
     }
 
-    /// The start and the length of the time for which a pod stays on a node that has a `NoExecute` taint.
-    fn toleration_period(&self, pod: &Pod, node: &Node, before: FactId) -> Option<(SimTime, Span)> {
-        let taints = no_execute_taints(&node.spec.taints);
-        let TolerationTime::For(length) = toleration_time(&taints, &pod.spec.tolerations) else {
-            return None;
+    /// The start and the length of the time for which a pod stays on a node that has a `NoExecute` taint, and the
+    /// taint that started the timer.
+    fn toleration_period(
+        &self,
+        pod: &Pod,
+        node: &Node,
+        before: FactId,
+    ) -> Option<(SimTime, Span, Taint)> {
+        let limit = |node: &Node| {
+            let taints = no_execute_taints(&node.spec.taints);
+            let TolerationTime::For(length) = toleration_time(&taints, &pod.spec.tolerations)
+            else {
+                return None;
+            };
+            Some((length, taints.into_iter().next()?))
         };
+        let present = limit(node)?;
         // `kubectl taint` does not set `timeAdded`, and the timer goes on if one taint replaces another.
-        let started = self.transition(before, &node.metadata.key(), |node: &Node| {
-            let time =
-                toleration_time(&no_execute_taints(&node.spec.taints), &pod.spec.tolerations);
-            matches!(time, TolerationTime::For(_))
-        });
-        let stamps = taints.iter().filter_map(|taint| Some(taint.time_added?.0));
+        let started =
+            self.transition(before, &node.metadata.key(), |node: &Node| limit(node).is_some());
+        let stamps = no_execute_taints(&node.spec.taints).into_iter();
+        let stamps = stamps.filter_map(|taint| Some(taint.time_added?.0));
         let added = stamps.chain(started.map(|id| self.time_of(id))).min()?;
-        Some((
-            pod.metadata.creation_timestamp.map_or(added, |created| created.0.max(added)),
-            length,
-        ))
+        let since = pod.metadata.creation_timestamp.map_or(added, |created| created.0.max(added));
+
+        // The timer also keeps its length, unless a new controller manager has started it again.
+        let first = started.and_then(|id| limit(self.updated::<Node>(id)?.1)).filter(|first| {
+            *first != present && since == added && self.controller_takeover(added, before).is_none()
+        });
+        let (length, taint) = first.unwrap_or(present);
+        Some((since, length, taint))
     }
 
     pub(super) fn toleration_wait(&self, pod: &Pod, node: &Node, before: FactId) -> Option<Wait> {
-        let (since, length) = self.toleration_period(pod, node, before)?;
-        let taint = no_execute_taints(&node.spec.taints).into_iter().next()?;
+        let (since, length, taint) = self.toleration_period(pod, node, before)?;
         let condition = taint.key.strip_prefix("node.kubernetes.io/").unwrap_or_default();
         let flag = format!("default-{condition}-toleration-seconds");
         let args: Args<'_> =
@@ -309,7 +321,7 @@ impl Explainer<'_> {
         });
         let periods =
             pods.filter_map(|pod| Some((self.toleration_period(pod, node, self.end())?, pod)));
-        let (_, pod) = periods.min_by_key(|((since, length), _)| *since + *length)?;
+        let (_, pod) = periods.min_by_key(|((since, length, _), _)| *since + *length)?;
         self.toleration_wait(pod, node, self.end())
     }
 
