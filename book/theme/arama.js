@@ -9,8 +9,16 @@
     + "ya").split(" "));
   const EKLER = ("a ca ce ci da dan de den e i im in ki la lar le ler li lik lu n na nda ndan nde nden ne ni nin "
     + "nu nun si siz su suz ta tan te ten u um un ya ye yi yla yle yu").split(" ");
-  const katla = (soz) => Array.from(soz.replace(/[Iİ]/g, "i").toLowerCase())
-    .map((harf) => DUZ[harf] || harf).join("");
+  /**
+   * Every key press searches the whole index, so what depends only on a word or a page is computed once.
+   * @template K, V @param {(key: K) => V} compute @returns {(key: K) => V}
+   */
+  const memoized = (compute) => {
+    const results = new Map();
+    return (key) => results.get(key) ?? results.set(key, compute(key)).get(key);
+  };
+  const katla = memoized((soz) => Array.from(soz.replace(/[Iİ]/g, "i").toLowerCase())
+    .map((harf) => DUZ[harf] || harf).join(""));
   const kucult = (soz) => soz.replace(/I/g, "ı").replace(/İ/g, "i").toLowerCase();
   const ENGLISH_SMALL = new Set("an and are do does how in is of the to what when why".split(" "));
   const ENGLISH_ENDINGS = ["ies", "ied", "ing", "ed", "es", "e", "s", "y"];
@@ -62,21 +70,28 @@
     }
     return cikan;
   };
+  /** A page's words with their counts, by their first letter. Words that match have the same one. */
+  const wordsOf = memoized((sayfa) => {
+    const groups = memoized(() => []);
+    for (const entry of Object.entries(sayfa.words)) groups(katla(entry[0])[0]).push(entry);
+    return groups;
+  });
   const puan = (sayfa, yazilan) => {
     const enIyi = (liste) => liste.reduce((en, soz) => Math.max(en, uyar(yazilan, soz)), 0);
     let uyum = 0;
     let siklik = 0;
-    for (const [soz, sayi] of Object.entries(sayfa.words)) {
+    for (const [soz, sayi] of wordsOf(sayfa)(katla(yazilan)[0])) {
       const bu = uyar(yazilan, soz);
       uyum = Math.max(uyum, bu);
       if (bu > 1) siklik += sayi;
     }
     return enIyi(sayfa.names) * 8 + enIyi(sayfa.heads) * 4 + uyum * 2 + Math.min(siklik, SIK);
   };
+  const scoresOf = memoized((sayfa) => memoized((yazilan) => puan(sayfa, yazilan)));
   const harfiyleBul = (dizin, sorgu) => {
     const hepsi = anlamlar(sorgu, dizin.terms);
     const toplam = (sayfa, yazilan) => {
-      const her = yazilan.map((soz) => puan(sayfa, soz));
+      const her = yazilan.map(scoresOf(sayfa));
       return her.includes(0) ? 0 : her.reduce((a, b) => a + b, 0);
     };
     const enIyi = (sayfa) => Math.max(...hepsi.map((yazilan, sira) => toplam(sayfa, yazilan) * (sira === 0 ? 4 : 3)));
@@ -117,21 +132,28 @@
     });
     return yuklenen;
   };
+  /** The sentences of a page that can be quoted, with their words. The heading of a glossary's row is its term in both languages. */
+  const sentencesOf = memoized((sayfa) => (arama_metni[sayfa.page] || []).flatMap(([yer, baslik, metin]) => {
+    const terms = baslik.includes(" · ") ? baslik.split(" · ") : [];
+    const names = terms.map((term) => katla(sozler(indexed(term)).join(" ")));
+    return metin.split(/\n|(?<=[.!?:]) (?=\p{Lu})/u)
+      .map((soz) => ({ yer, baslik, metin, names, soz, words: sozler(indexed(`${terms.join(" ")} ${soz}`)) }))
+      .filter(({ words }) => words.length >= 4 || terms.length > 0);
+  }));
+  /** How well each sentence of a page matches a typed word. */
+  const matchesOf = memoized((sayfa) => memoized((yazilan) => {
+    const match = memoized((soz) => uyar(yazilan, soz));
+    return sentencesOf(sayfa).map(({ words }) => Math.max(0, ...words.map(match)));
+  }));
   // Aranan sözlerin en çoğunu taşıyan cümle ve bulunduğu başlık.
   const cumle = (sayfa, sorgu) => {
-    const aranan = anlamlar(indexed(sorgu), arama_dizini.terms).flat();
+    const matches = anlamlar(indexed(sorgu), arama_dizini.terms).flat().map(matchesOf(sayfa));
     const typed = katla(sozler(indexed(sorgu)).join(" "));
     let en = { puan: 0 };
-    for (const [yer, baslik, metin] of arama_metni[sayfa.page] || []) {
-      // The heading of a glossary's row is its term in both languages.
-      const terms = baslik.includes(" · ") ? baslik.split(" · ") : [];
-      if (terms.some((term) => katla(sozler(indexed(term)).join(" ")) === typed)) return { yer, baslik, soz: metin };
-      for (const soz of metin.split(/\n|(?<=[.!?:]) (?=\p{Lu})/u)) {
-        const burada = sozler(indexed(`${terms.join(" ")} ${soz}`));
-        if (burada.length < 4 && terms.length === 0) continue;
-        const toplam = aranan.reduce((hep, bir) => hep + Math.max(0, ...burada.map((o) => uyar(bir, o))), 0);
-        if (toplam > en.puan) en = { puan: toplam, yer, baslik, soz };
-      }
+    for (const [index, { yer, baslik, metin, names, soz }] of sentencesOf(sayfa).entries()) {
+      if (names.includes(typed)) return { yer, baslik, soz: metin };
+      const toplam = matches.reduce((hep, own) => hep + own[index], 0);
+      if (toplam > en.puan) en = { puan: toplam, yer, baslik, soz };
     }
     return en;
   };
