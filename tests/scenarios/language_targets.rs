@@ -115,6 +115,7 @@ fn bad_uses_are_refused_with_one_error() {
     let step = |entry: &str| format!("steps: [(at: \"10s\", {entry})]");
     let repeated = |fields: &str| step(&format!("{fields}, do: cordon(\"n1\")"));
     let that = |predicate: &str| format!("expect: [never(that: {predicate})]");
+    let of_web = |predicate: &str| format!("apply: [\"app.yaml\"], {}", that(predicate));
     let replicas = |rest: &str| that(&format!("field(\"pod/a\", \"spec.priority\"{rest})"));
     for (fields, code) in [
         (repeated("every: \"1s\""), "P0527"),
@@ -132,9 +133,9 @@ fn bad_uses_are_refused_with_one_error() {
         (replicas(""), "P0533"),
         (replicas(", 1, at_most: 2"), "P0533"),
         (replicas(", at_most: \"m\""), "P0534"),
-        (that("field(\"deployment/web\", \"spec.replicas\", at_least: 0)"), "P0591"),
-        (that("field(\"deployment/web\", \"spec.replicas\", at_most: -1)"), "P0592"),
-        (that("field(\"deployment/web\", \"status.readyReplicas\", at_least: 0)"), "P0591"),
+        (of_web("field(\"deployment/web\", \"spec.replicas\", at_least: 0)"), "P0591"),
+        (of_web("field(\"deployment/web\", \"spec.replicas\", at_most: -1)"), "P0592"),
+        (of_web("field(\"deployment/web\", \"status.readyReplicas\", at_least: 0)"), "P0591"),
         (replicas(", at_least: \"1k\", at_most: 999"), "P0506"),
         (that("field(\"pod/a\", \"metadata.name\", at_least: 1)"), "P0535"),
         ("expect: [elections(of: etcd)]".to_owned(), "P0505"),

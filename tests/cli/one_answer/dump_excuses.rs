@@ -347,7 +347,7 @@ fn a_changed_config_map_is_tried_although_it_restarts_no_pod() {
     assert!(!assert_call(&dir, RUN, 0, "").contains("not tried"));
     let unused = "{kind: ConfigMap, apiVersion: v1, metadata: {name: unused}, data: {a: b}}";
     std::fs::write(dir.join("new.yaml"), unused).unwrap();
-    assert!(!assert_call(&dir, RUN, 0, "not tried: configmap/unused").contains("restart the"));
+    assert!(!assert_call(&dir, RUN, 0, "with it: configmap/unused").contains("restart the"));
 }
 
 #[test]
