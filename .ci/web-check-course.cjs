@@ -406,15 +406,30 @@ async function useCards(visitor, base) {
   await page.context().close();
 }
 
+/** Clicks a button, and returns the file that it downloads. @param {Tab} page @param {string} selector @returns {Promise<{ name: string, text: string }>} */
+async function downloadText(page, selector) {
+  if (page.context().browser()?.browserType().name() === "chromium") {
+    const [file] = await Promise.all([page.waitForEvent("download"), page.click(selector)]);
+    return { name: file.suggestedFilename(), text: fs.readFileSync(await file.path(), "utf8") };
+  }
+  // Playwright reports no download in Firefox ESR, so the file is read from the link that the page clicks.
+  await page.evaluate(`window.clickedLink = new Promise((resolve) => {
+    HTMLAnchorElement.prototype.click = function () { resolve(this); };
+  }); undefined`);
+  await page.click(selector);
+  return page.evaluate("clickedLink.then(async (link) => ({ name: link.download, text: await (await fetch(link.href)).text() }))");
+}
+
 /** @param {Tab} page @param {string} program */
 async function sitExam(page, program) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-exam-"));
   /** @param {string} line */
   const prova = (line) => execFileSync(program, line.split(" "), { cwd: folder, encoding: "utf8", stdio: "pipe", env: { ...process.env, XDG_DATA_HOME: folder } });
   const handIn = async () => {
-    const [file] = await Promise.all([page.waitForEvent("download"), page.click("#parts > button:last-of-type")]);
-    await shows(page, "#receipt .good", file.suggestedFilename());
-    await file.saveAs(path.join(folder, "in", file.suggestedFilename()));
+    const { name, text } = await downloadText(page, "#parts > button:last-of-type");
+    await shows(page, "#receipt .good", name);
+    fs.mkdirSync(path.join(folder, "in"), { recursive: true });
+    fs.writeFileSync(path.join(folder, "in", name), text);
     const [student] = JSON.parse(prova("grade in --exam codes.csv --json")).students;
     return [student.result, student.parts[0].result, student.points];
   };
