@@ -156,7 +156,8 @@ impl BrowserHost {
             }
             return None;
         }
-        // Prova generates these files, so keep only the version that belongs to the chosen answer.
+        // The task's text and its fingerprint are not the learner's work, so they get no kept
+        // version. They are imported only if the imported answer is preferred.
         if exercise_of(name).is_some() && [TASK_FILE, FINGERPRINT_FILE].contains(&file_name(name)) {
             if is_preferred {
                 self.adopt_import(name, text);

@@ -62,7 +62,8 @@ pub(crate) struct OpenSession {
     id: String,
     /// What was last stored, or found too large.
     state: Option<RunState>,
-    /// Whether it was stored during a seek, and so must be stored again with the final position.
+    /// Whether the session was stored while the clock was jumping to another time. It must then
+    /// be stored again, with the time at which the jump ends.
     was_seeking: bool,
     is_too_large: bool,
 }

@@ -232,7 +232,7 @@ fn autoscaler_is_named_once_and_with_its_reason() {
     let rows = [
         (85, r#"requests(p99_at_most: "50ms")"#, true),
         (5, "requests(pods_at_least: 3)", true),
-        // The overload of the pods already leads to the autoscaler.
+        // The diagnosis of the overloaded pods already gives the autoscaler as a reason.
         (130, r#"eventually(that: ready("deployment/web", 4), from: "40s", within: "60s")"#, false),
     ];
     for (rate, expectation, has_own_line) in rows {

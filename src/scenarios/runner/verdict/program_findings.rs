@@ -86,7 +86,8 @@ fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
     all
 }
 
-/// Hides the passwords of a cluster dump in the subject of a guess or a caveat, such as a command.
+/// Prepares text that a finding quotes, such as a container's command, by hiding the passwords
+/// of the cluster dump in it.
 fn shown(run: &Run, subject: &str) -> String {
     run.seen().map_or_else(|| subject.to_owned(), |seen| seen.passwords.hide_in_excerpt(subject))
 }

@@ -115,7 +115,8 @@ impl<'r> Explainer<'r> {
             let node_of = |pod: &Pod| (!pod.is_terminal()).then(|| pod.spec.node_name.clone());
             let has_moved = old.and_then(node_of).unwrap_or_default()
                 != new.and_then(node_of).unwrap_or_default();
-            // Mirror pods appear after the first decisions, and make no room.
+            // A new system pod, such as a mirror pod at the cluster's start, frees no resources,
+            // so the earlier rejections still hold.
             let is_new_system_pod = old.is_none() && new.is_some_and(is_system_pod);
             has_moved && !is_new_system_pod
                 || matches!(change.kind, Kind::PersistentVolume | Kind::PersistentVolumeClaim)
