@@ -41,6 +41,15 @@ pub(super) fn column_at(at: SimTime, strip: &TimelineStrip, track: AxisRange) ->
     usize::try_from(column).unwrap_or(0)
 }
 
+/// The last mark in each column of the track. A request loop leaves far more marks than there are columns.
+fn marks_by_column(strip: &TimelineStrip, track: AxisRange) -> Vec<Option<&TimelineMark>> {
+    let mut columns = vec![None; track.width.max(1)];
+    for mark in &strip.marks {
+        columns[column_at(mark.at, strip, track)] = Some(mark);
+    }
+    columns
+}
+
 fn mark_role(kind: MarkKind) -> Role {
     match kind {
         MarkKind::Step => Role::Warning,
@@ -61,8 +70,7 @@ fn render_axis_line(
     let frontier = column_at(strip.known, strip, track);
     let mut line = StyledLine::default();
     line.push(Role::Plain, " ");
-    for column in 0..track.width {
-        let mark = strip.marks.iter().rev().find(|mark| column_at(mark.at, strip, track) == column);
+    for (column, mark) in marks_by_column(strip, track).into_iter().enumerate() {
         match mark {
             _ if column == now => line.push(Role::Strong, cursor),
             Some(mark) => {
@@ -106,12 +114,13 @@ pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> Sty
         others.stable_sort_by_key(|mark| display_width(&mark.name) > PREFERRED_LABEL_WIDTH);
     }
     let available_width = track.from + track.width;
+    let columns = marks_by_column(strip, track);
     let mut labels: Vec<MarkLabel<'_>> = Vec::new();
     for mark in order {
-        let column = track.from + column_at(mark.at, strip, track);
-        let columns =
-            strip.marks.iter().map(|other| track.from + column_at(other.at, strip, track));
-        let min_start = columns.filter(|other| *other < column).max().map_or(0, |other| other + 1);
+        let offset = column_at(mark.at, strip, track);
+        let column = track.from + offset;
+        let previous = columns[..offset].iter().rposition(Option::is_some);
+        let min_start = previous.map_or(0, |previous| track.from + previous + 1);
         let label = MarkLabel {
             column,
             min_start,
@@ -234,6 +243,23 @@ mod tests {
         }
         let text = render(vec![mark(10, long_name), mark(40, "sonra")]);
         assert!(text.contains('…') && text.ends_with("sonra"), "{text}");
+    }
+
+    /// If each mark were compared with every other, this would take hours.
+    #[test]
+    fn many_marks_in_a_column_are_drawn_as_one() {
+        let render = |copies: usize| {
+            let at = SimTime::from_secs;
+            let mark =
+                |secs| TimelineMark { at: at(secs), kind: MarkKind::Step, name: "GET".into() };
+            let marks =
+                [10, 11, 60].into_iter().flat_map(|secs| vec![mark(secs); copies]).collect();
+            let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
+            let (lines, _) = timeline_lines(&strip, Lang::En, true, 120);
+            lines.map(|line| line.spans.iter().map(|span| span.text.as_str()).collect::<String>())
+        };
+        assert_eq!(render(1)[1].matches("GET").count(), 2);
+        assert_eq!(render(100_000), render(1));
     }
 
     #[test]
