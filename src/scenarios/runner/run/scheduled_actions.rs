@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use crate::etcd_properties;
-use crate::kernel::{ChunkedList, EventId, OrderedMap, SimTime, Span};
+use crate::kernel::{ChunkedList, EventId, OrderedMap, OrderedSet, SimTime, Span};
 use crate::missed_steps::{ExecutedStep, Preconditions, describe_no_target};
 use crate::scenario::context::{DeferredAction, FaultEnding, StepContext};
 use crate::scenario::plan::APPLY_AT;
@@ -133,11 +133,11 @@ impl Run {
         std::iter::once(step.events.clone()).chain(of_step.map(|(_, events)| events.clone()))
     }
 
-    /// Whether a step of the plan ran at this time and found what it acts on.
+    /// The times of the plan's steps that have run and found what they act on.
     #[doc(hidden)]
-    pub fn has_effective_step_at(&self, at: SimTime) -> bool {
-        let is_due = |number: usize| self.plan.steps.get(number).is_some_and(|step| step.at == at);
-        self.executed_steps().any(|step| is_due(step.number) && !step.has_missed(self))
+    pub fn effective_step_times(&self) -> OrderedSet<SimTime> {
+        let effective = self.executed_steps().filter(|step| !step.has_missed(self));
+        effective.filter_map(|step| Some(self.plan.steps.get(step.number)?.at)).collect()
     }
 
     pub(crate) fn initial_applies(&self) -> &[EventId] {

@@ -13,7 +13,7 @@ use crate::dashboard::lesson_panel::{LessonPanel, notes_page, split_sentences};
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Text};
 use crate::dashboard::picture::{ClusterPicture, Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::runner::{MarkKind, TimeMarker};
 use crate::scenario::scalar_types::Duration;
 use crate::ui_texts::Key as _;
@@ -80,14 +80,17 @@ impl OpenScenario {
         let (mut marks, run) = (self.timeline().marks(), self.timeline().known());
         if self.is_fork() {
             let original_steps = &self.branches[0].timeline.run().plan().steps;
+            let step_times: OrderedSet<SimTime> =
+                original_steps.iter().map(|step| step.at).collect();
+            let effective = run.effective_step_times();
             marks.retain_mut(|mark| {
                 if matches!(mark.kind, MarkKind::Own | MarkKind::Action) {
                     return true;
                 }
                 mark.note.clear();
                 mark.kind == MarkKind::Step && mark.at >= run.now()
-                    || original_steps.iter().all(|step| step.at != mark.at)
-                    || run.has_effective_step_at(mark.at)
+                    || !step_times.contains(&mark.at)
+                    || effective.contains(&mark.at)
             });
         }
         marks

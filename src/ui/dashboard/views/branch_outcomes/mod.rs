@@ -205,10 +205,10 @@ fn timeline_mark_labels(
     lang: Lang,
 ) -> Vec<(SimTime, String)> {
     let mut marks: OrderedMap<SimTime, (MarkKind, String)> = OrderedMap::new();
+    let effective = timeline.known().effective_step_times();
     for mark in timeline.marks() {
         let is_scripted = matches!(mark.kind, MarkKind::Step | MarkKind::Bookmark);
-        let is_missed =
-            steps.contains(&mark.at) && !timeline.known().has_effective_step_at(mark.at);
+        let is_missed = steps.contains(&mark.at) && !effective.contains(&mark.at);
         if is_scripted && is_missed {
             continue;
         }
