@@ -1,5 +1,5 @@
 // Writes the workspace as a ZIP archive, and merges an archive or loose files into it.
-import { make } from "./dom.js";
+import { download } from "./download.js";
 import { uncheckedIn } from "./memory.js";
 import { draftOf, labelOf, setAside } from "./versions.js";
 import { DRAFTS, NOTES, files, importedTimes, isPageFile, keep, namesIn, originalOf, savedAt, write } from "./workspace.js";
@@ -14,13 +14,6 @@ const ZIP_TIMESTAMP = 0x5455;
 const HIDDEN = ".prova/workspace/";
 
 const tools = () => Prova.load("editor.js").then(() => Prova.editorTools);
-
-/** @param {string} name @param {BlobPart} content */
-export function download(name, content) {
-  const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
-  make("a", { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
-}
 
 /** A file as the engine takes it. @param {string} name @param {BlobPart} content @returns {Promise<Workbench.Upload>} */
 export const upload = (name, content) => new Promise((resolve, reject) => {

@@ -1,5 +1,6 @@
 // Gives the dashboard's scripts the modules that it shares with the other pages.
-import { BYTES_MAX, TOO_LARGE, download, exportWork, importWork, upload } from "./archive.js";
+import { BYTES_MAX, TOO_LARGE, exportWork, importWork, upload } from "./archive.js";
+import { download } from "./download.js";
 import { setting } from "./settings.js";
 import { keepDraft, setAside, setLapsedDraftAside, textOf } from "./versions.js";
 import { shortName, showWork } from "./work-dialog.js";

@@ -1,5 +1,6 @@
 // The dialog that lists the workspace, with Export and Import. Every page opens the same one.
-import { download, exportWork, importWork } from "./archive.js";
+import { exportWork, importWork } from "./archive.js";
+import { download } from "./download.js";
 import { button, fill, make } from "./dom.js";
 import { ANSWERS, DRAFTS, NOTES, files, isAtRisk, originalOf, savedAt, write } from "./workspace.js";
 import { labelOf, restoreUnchecked } from "./versions.js";

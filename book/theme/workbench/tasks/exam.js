@@ -1,6 +1,6 @@
 // An exam: its code, its parts, the time left, and the file to hand in.
-import { download } from "../archive.js";
 import { button, find, make, redraw, reveal, say } from "../dom.js";
+import { download } from "../download.js";
 import { emit, on, send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 import { setSheet } from "../panel/panel.js";

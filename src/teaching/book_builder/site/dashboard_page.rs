@@ -37,7 +37,7 @@ pub(crate) fn page_files(lang: Lang, engine: Option<&str>) -> Vec<(String, Strin
             ENGINE_LOADER => compact_script(theme_file(name)),
             SHARED_MODULES => {
                 let read = |file: &Path| Ok(theme_file(file).to_owned());
-                link(&Path::new("workbench").join(name), &read, lang).unwrap_or_default()
+                link(&Path::new("workbench").join(name), &[], &read, lang).unwrap_or_default()
             }
             _ => theme_file(name).to_owned(),
         };

@@ -11,17 +11,26 @@ use crate::ui_texts::Lang;
 
 use super::dashboard_page::select_language;
 
-/// The modules that a page loads. Each becomes a script of the same name.
-const ENTRY_POINTS: [&str; 9] = [
-    "site.js",
-    "inline.js",
-    "recordings.js",
-    "chapter.js",
-    "task.js",
-    "live.js",
-    "my-work.js",
-    "chapter-later.js",
-    "migration.js",
+/// A module that a page loads. It becomes a script of the same name.
+struct EntryPoint {
+    name: &'static str,
+    /// If there are any, one of these scripts has run before this one. The modules that they all have are left out.
+    after: &'static [&'static str],
+}
+
+/// Each page with a workbench has one of these scripts.
+const WORKBENCH_PAGES: &[&str] = &["inline.js", "chapter.js", "task.js"];
+
+const ENTRY_POINTS: [EntryPoint; 9] = [
+    EntryPoint { name: "site.js", after: &[] },
+    EntryPoint { name: "inline.js", after: &[] },
+    EntryPoint { name: "recordings.js", after: &[] },
+    EntryPoint { name: "chapter.js", after: &[] },
+    EntryPoint { name: "task.js", after: &[] },
+    EntryPoint { name: "live.js", after: WORKBENCH_PAGES },
+    EntryPoint { name: "my-work.js", after: WORKBENCH_PAGES },
+    EntryPoint { name: "chapter-later.js", after: &["chapter.js"] },
+    EntryPoint { name: "migration.js", after: &[] },
 ];
 
 /// Writes one script for each entry point of the theme in `from`.
@@ -31,24 +40,39 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
     if !folder.is_dir() {
         return Ok(());
     }
-    for entry in ENTRY_POINTS {
+    for EntryPoint { name, after } in ENTRY_POINTS {
         let read = |file: &Path| {
             std::fs::read_to_string(file)
                 .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))
         };
-        std::fs::write(to.join(entry), link(&folder.join(entry), &read, lang)?)?;
+        std::fs::write(to.join(name), link(&folder.join(name), after, &read, lang)?)?;
     }
     Ok(())
 }
 
 type ReadModule<'r> = &'r dyn Fn(&Path) -> io::Result<String>;
 
-/// The script of a module and of all that it imports.
-pub(super) fn link(entry: &Path, read: ReadModule<'_>, lang: Lang) -> io::Result<String> {
+/// The script of a module and of all that it imports, without the modules that all scripts of `after` have.
+pub(super) fn link(
+    entry: &Path,
+    after: &[&str],
+    read: ReadModule<'_>,
+    lang: Lang,
+) -> io::Result<String> {
+    let mut loaded: Option<BTreeSet<String>> = None;
+    for earlier in after {
+        let mut modules = BTreeSet::new();
+        append_module(&entry.with_file_name(earlier), read, &mut modules, &mut String::new())?;
+        if let Some(loaded) = &loaded {
+            modules.retain(|name| loaded.contains(name));
+        }
+        loaded = Some(modules);
+    }
+
     // Wrap the script in a block, so that `$`, the module table, does not become a global variable.
     let mut script =
         String::from("\"use strict\";{const $=(globalThis.Prova??={}).modules??={};\n");
-    append_module(entry, read, &mut BTreeSet::new(), &mut script)?;
+    append_module(entry, read, &mut loaded.unwrap_or_default(), &mut script)?;
     script.push_str("}\n");
     Ok(select_language(&script, lang))
 }
@@ -168,7 +192,27 @@ fn parse_import(line: &str) -> Option<(&str, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::{compact_line, compact_script, table_entry};
+    use super::*;
+
+    #[test]
+    fn a_later_script_leaves_out_only_the_modules_that_every_earlier_one_has() {
+        let read = |file: &Path| {
+            let both = "import {} from \"./common.js\";\nimport {} from \"./rare.js\";";
+            Ok(match &*file.file_name().unwrap().to_string_lossy() {
+                "one.js" | "later.js" => both.to_owned(),
+                "two.js" => "import {} from \"./common.js\";".to_owned(),
+                _ => String::new(),
+            })
+        };
+        let defined = |after: &[&str]| {
+            let script = link(Path::new("later.js"), after, &read, Lang::En).unwrap();
+            ["common", "rare", "later"].map(|name| script.contains(&format!("$.{name}??=")))
+        };
+        assert_eq!(defined(&[]), [true, true, true]);
+        assert_eq!(defined(&["one.js"]), [false, false, true]);
+        assert_eq!(defined(&["one.js", "two.js"]), [false, true, true]);
+        assert_eq!(defined(&["two.js", "one.js"]), [false, true, true]);
+    }
 
     #[test]
     fn a_trailing_comment_keeps_its_line_break() {
