@@ -11,7 +11,8 @@ const { unzipSync, zipSync } = require("fflate");
 const { chromium } = require("playwright-core");
 // An older release, because the newer one needs a command that Firefox ESR lacks.
 const { firefox } = require("playwright-esr");
-const { takeCourse, useCards } = require("./web-check-course.cjs");
+const { useCards } = require("./web-check-cards.cjs");
+const { takeCourse } = require("./web-check-course.cjs");
 const { handInWork, keepTypedText } = require("./web-check-drafts.cjs");
 const { readRaftChapters } = require("./web-check-raft.cjs");
 const { comeBack } = require("./web-check-return.cjs");
