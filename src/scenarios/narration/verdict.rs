@@ -8,6 +8,7 @@ mod comparison;
 mod expected_outage;
 mod failing_commands;
 mod fold_repeats;
+mod headline;
 mod left_out;
 mod load_assumptions;
 mod past_failures;
@@ -33,6 +34,7 @@ use crate::simulation_texts::{Key as _, Lang};
 pub(super) use command_errors::{with_order_hint, without_repeats};
 pub use comparison::{ComparisonText, RunComparison};
 pub use expected_outage::{failures_to_diagnose, lacks_outage};
+pub use headline::headline;
 use left_out::LeftOutText;
 pub use left_out::{ignore_advice, ignored_lines};
 use past_failures::OutcomeText;
@@ -41,95 +43,6 @@ pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};
 
 use super::client_names::client_name;
 use super::{expectations, failure_cause, number_format, object_state, observed_values};
-
-/// The first line of a verdict.
-pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
-    let (text, count) = (summarize_reasons(run, report, lang), report.verdict.ignored.len());
-    if count == 0 || !report.passed() {
-        return text;
-    }
-    LeftOutText::Headline.fill(lang, &[("verdict", text), ("count", count.to_string())])
-}
-
-/// Failed commands and unhealthy objects count as implicit expectations.
-const fn is_unnamed(cause: &VerdictCause) -> bool {
-    matches!(
-        cause,
-        VerdictCause::Command(_)
-            | VerdictCause::Drain(_)
-            | VerdictCause::Object(..)
-            | VerdictCause::Past(..)
-            | VerdictCause::Host(_)
-    )
-}
-
-fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
-    let verdict = &report.verdict;
-    let unnamed = verdict.reasons.iter().filter(|reason| is_unnamed(&reason.cause)).count();
-    let [passed, open] = [VerdictStatus::Passed, VerdictStatus::Inconclusive].map(|status| {
-        (0..report.outcomes.len()).filter(|number| verdict.expectation(*number) == status).count()
-    });
-    let all = report.outcomes.len() + unnamed;
-    let is_manual = run.plan().manual_deployment.is_some();
-    if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
-        return format!(
-            "{}: {}",
-            VerdictStatusText::Verdict.text(lang),
-            status_label(verdict.status, lang)
-        );
-    }
-    let properties =
-        verdict.reasons.iter().filter(|reason| matches!(reason.cause, VerdictCause::Property(_)));
-    if let count @ 1.. = properties.count() {
-        return EtcdRunMessage::Failed.fill(lang, &[("count", count.to_string())]);
-    }
-    if run.plan().is_etcd_alone() && report.outcomes.is_empty() && !verdict.found_a_bug() {
-        let has_leader =
-            run.seen().is_none_or(|observation| observation.metrics.raft_leader.is_some());
-        if verdict.status == VerdictStatus::Failed {
-            return EtcdRunMessage::CommandsFailed.fill(lang, &[("count", unnamed.to_string())]);
-        } else if verdict.status == VerdictStatus::Passed && all == 0 {
-            let key = if has_leader { EtcdRunMessage::Passed } else { EtcdRunMessage::Leaderless };
-            return key.text(lang).to_owned();
-        }
-    }
-    // Without steps, the only command applies the manifests, and its failure is a refused object.
-    let has_steps = !run.plan().steps.is_empty() || run.actions().iter().next().is_some();
-    let is_command = |reason: &&VerdictReason| {
-        has_steps && matches!(reason.cause, VerdictCause::Command(_) | VerdictCause::Drain(_))
-    };
-    let commands = verdict.reasons.iter().filter(is_command).count();
-    let (key, count) = match verdict.status {
-        _ if verdict.found_a_bug() => (VerdictText::Broken, report.violations.len()),
-        VerdictStatus::Inconclusive => (VerdictText::Untold, verdict.caveats().count()),
-        VerdictStatus::Passed if all > 0 => (VerdictText::Passed, 0),
-        VerdictStatus::Passed => {
-            (if is_manual { VerdictText::NothingByHand } else { VerdictText::Nothing }, 0)
-        }
-        VerdictStatus::Failed if open > 0 => (VerdictText::FailedAndOpen, open),
-        VerdictStatus::Failed if !report.outcomes.is_empty() => (VerdictText::Failed, 0),
-        VerdictStatus::Failed => {
-            // A client is not an object.
-            let has_client =
-                verdict.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Host(_)));
-            (if is_manual || has_client { VerdictText::DownByHand } else { VerdictText::Down }, 0)
-        }
-        _ => (VerdictText::Untold, 0),
-    };
-    if key == VerdictText::Down && commands > 0 && commands == unnamed {
-        let text = EtcdRunMessage::CommandsFailed.fill(lang, &[("count", commands.to_string())]);
-        return quorum::extend_headline(text, run, lang);
-    }
-    let args = [
-        ("held", passed),
-        ("all", all),
-        ("broken", all - passed - open),
-        ("count", count),
-        ("down", unnamed - commands),
-    ];
-    let text = key.fill(lang, &args.map(|(name, number)| (name, number.to_string())));
-    if key == VerdictText::Down { quorum::extend_headline(text, run, lang) } else { text }
-}
 
 pub fn status_label(status: VerdictStatus, lang: Lang) -> &'static str {
     match status {
