@@ -286,6 +286,15 @@ fn passing_run_reports_the_latency_after_a_node_was_frozen() {
         .step(30, r#"pause(node("n1"), for: "1500ms")"#)
         .text(&["run"]);
     assert!(text.contains("latency of answers (users): median"), "{text}");
+    assert!(!text.contains("not counting"), "{text}");
+}
+
+#[test]
+fn latency_says_that_it_leaves_out_the_requests_that_timed_out() {
+    let text = web("timeouts", &format!(r#"until: "1m", {USERS}"#))
+        .step(30, r#"pause(node("n1"), for: "10s")"#)
+        .text(&["run"]);
+    assert!(text.contains("not counting") && text.contains("that timed out"), "{text}");
 }
 
 #[test]
@@ -294,7 +303,17 @@ fn failed_command_is_not_counted_as_an_object() {
     let text = scenario.text(&["run"]);
     assert!(text.contains("Verdict: 1 command failed"), "{text}");
     let text = scenario.step(30, &kubectl("run bad --image=busybox:1.36 -- false")).text(&["run"]);
-    assert!(text.contains("Verdict: 1 object was refused or is down"), "{text}");
+    let both = "Verdict: 1 object was refused or is down at the end; 1 command failed";
+    assert!(text.contains(both), "{text}");
+}
+
+#[test]
+fn blocked_drain_is_not_counted_as_a_failed_command() {
+    let text = web("blocked-drain", r#"until: "90s""#)
+        .step(20, &kubectl("create pdb web --selector=app=web --min-available=100%"))
+        .step(30, r#"drain("n1")"#)
+        .text(&["run"]);
+    assert!(text.contains("Verdict: 1 drain did not finish."), "{text}");
 }
 
 #[test]

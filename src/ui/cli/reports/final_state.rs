@@ -15,11 +15,18 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
 use crate::ui_texts::story::StoryEnding;
 use crate::ui_texts::verdict::{ComparisonText, VerdictText};
+use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::{FaultEffect, Note};
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::reports::run_summary;
 use crate::cli::{number_format, object_state};
+
+crate::ui_texts::texts! {
+    enum FinalStateText {
+        WithoutTimeouts { tr: "{latency}; zaman aşımına uğrayan {count} istek hariç", en: "{latency}, not counting {count} request(s) that timed out" },
+    }
+}
 
 const MAX_EXPLAINED_WORKLOADS: usize = 3;
 
@@ -184,7 +191,13 @@ fn print_latencies(observation: &Observation, screen: &mut CliScreen) {
         let [Some(median), Some(p99), Some(max)] = [50, 99, 100].map(percentile) else { continue };
         let label = VerdictText::Latency.fill(lang, &[("client", client_name(lang, name))]);
         let args = [("median", median), ("tail", p99), ("max", max)];
-        print_row(screen, &label, &VerdictText::LatencyText.fill(lang, &args));
+        let mut text = VerdictText::LatencyText.fill(lang, &args);
+        // An expectation on the p99 counts these too, so it can differ from this line.
+        if let Some(count) = counts.lost.get(&RequestLossReason::TimedOut) {
+            let args = [("latency", text), ("count", number_format::format_count(lang, *count))];
+            text = FinalStateText::WithoutTimeouts.fill(lang, &args);
+        }
+        print_row(screen, &label, &text);
     }
 }
 
