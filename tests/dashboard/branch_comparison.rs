@@ -294,6 +294,22 @@ fn comparison_names_the_change_and_shows_what_was_counted() {
 }
 
 #[test]
+fn legend_of_pods_is_shown_only_with_a_bar_of_pods() {
+    for (scenario, line, has_pods) in [
+        ("node-failure", "kubectl scale deploy database --replicas=2", true),
+        ("etcd-member", r#"do pause(leader(etcd), for: "5s")"#, false),
+    ] {
+        let mut intervened = Intervened::open(scenario);
+        intervened.go_to(SimTime::from_secs(10));
+        intervened.enter(line);
+        keys(&mut intervened.app, "end f enter");
+        let text = sentences(&intervened.app.screen()).join("\n");
+        assert!(has_pods || text.contains("etcd leader short from"), "{text}");
+        assert_eq!(text.contains("Bars: ready/desired pods"), has_pods, "{text}");
+    }
+}
+
+#[test]
 fn small_screen_keeps_the_command_the_figures_and_the_unmet_expectation() {
     let mut app = open("node-failure", English::options());
     keys(&mut app, "g 120s enter :");

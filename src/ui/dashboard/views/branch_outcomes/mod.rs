@@ -83,7 +83,8 @@ pub fn branch_comparison_page(
     let (says, why, results) = match RunComparison::between(runs[0], runs[1], lang) {
         Some(result) => {
             let table = Block::Table(result_table(&sides, &rows, ends, lang));
-            let legend = drawn().next().map(|_| Text::plain(BranchOutcomeText::Legend.text(lang)));
+            let has_pods = drawn().any(|row| row.label == BranchOutcomeText::TooFew);
+            let legend = has_pods.then(|| Text::plain(BranchOutcomeText::Legend.text(lang)));
             let blocks = vec![table, Block::Prose(legend.into_iter().collect())];
             (result.sentence(lang), result.differences, blocks)
         }
