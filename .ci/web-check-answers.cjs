@@ -88,6 +88,32 @@ const CHECKED_WORK = {
     assert.deepEqual(await coveredBy(page, askToStartOver), []);
   },
 
+  async "a starter file in the other language displaces no draft, on either side of an import"(profile) {
+    const exportAll = (/** @type {Tab} */ page) => profile.download(page, "#work-bar button:nth-of-type(2)");
+    const importAll = (/** @type {Tab} */ page, /** @type {string} */ archive) => choose(page, "#work-bar button:nth-of-type(3)", archive);
+    const startOverInTurkish = async () => {
+      const page = await profile.open("workbench.html#exercise=01-a");
+      await annotate(page, "undone");
+      await check(page);
+      await startOver(page);
+      await shows(page, "#editor .files", "(saklanan)");
+      return page;
+    };
+    const starter = await exportAll(await startOverInTurkish());
+    await profile.empty();
+    const english = await openExercise(profile, "01-a");
+    await annotate(english, "english-draft");
+    const draft = await exportAll(english);
+    await importAll(english, starter);
+    await shows(english, "#editor .files", "(kept)");
+    await english.reload();
+    await shows(english, ".cm-content", "english-draft");
+    await profile.empty();
+    const turkish = await startOverInTurkish();
+    await importAll(turkish, draft);
+    await shows(turkish, ".cm-content", "english-draft");
+  },
+
   async "an import names each draft that it sets aside, and their tabs differ"(profile) {
     const home = await solveTickets(profile);
     await home.click("#tab-editor");

@@ -212,10 +212,11 @@ spec:
     return path.startsWith("alistirmalar/") ? () => edit("stored", path, [{ name: path, text }]) : undefined;
   };
 
+  const contentsAfter = async (request) => (await send(request))?.outputs.find((output) => output.do === "contents");
   const host = {
-    contents: async () => (await send("contents"))?.outputs.find((output) => output.do === "contents"),
+    contents: () => contentsAfter("contents"),
     checkExport: () => send("export"),
-    importFiles: (files) => send({ import: files }),
+    importFiles: (files) => contentsAfter({ import: files }),
     restoreExam: (name) => send({ restore_exam: { name } }),
     tell: (text) => message({ text, topic: "work" }),
     opener,

@@ -171,8 +171,8 @@ declare namespace Workbench {
     | { do: "quiz"; id: string; right: boolean; notes: Prose[]; solution: Prose; why: Prose }
     /** The answer to a quiz is not a number, and does not count. */
     | { do: "unreadable"; text: string }
-    /** The names of the files that `prova grade` reads, and the titles of the sessions by name. */
-    | { do: "contents"; answers: string[]; titles: Record<string, string> }
+    /** The names of the files that `prova grade` reads and of the unchanged starter files, and the titles of the sessions by name. It also follows an import. */
+    | { do: "contents"; answers: string[]; starters: string[]; titles: Record<string, string> }
     | { do: "topics"; levels: number; topics: { id: string; title: string; solved: number; due: boolean }[] };
 
   interface Player {

@@ -112,22 +112,37 @@ function isReadable(name, text) {
   }
 }
 
-/** Adds a draft, an answer or a note. If the workspace has another one, that stays. Returns the name of a kept version. @param {string} name @param {string} text */
-function adopt(name, text) {
-  const file = name.startsWith(DRAFTS) ? files.get(name.slice(DRAFTS.length)) : undefined;
+/** A draft of a file, as a change of that file's present text. @param {string} path @param {string} text */
+const rebased = (path, text) => JSON.stringify({ base: files.get(path), text });
+
+/**
+ * Adds a draft, an answer or a note. If the workspace has another one, that stays. Returns the name of a kept version.
+ * @param {string} name @param {string} imported @param {string[]} starters The starter files that are unchanged.
+ */
+function adopt(name, imported, starters) {
+  const path = name.startsWith(DRAFTS) ? name.slice(DRAFTS.length) : "";
+  const text = starters.includes(path) && files.has(path) ? rebased(path, JSON.parse(imported).text) : imported;
   // If the file here has stayed, a draft of the imported one does not apply to it.
-  const applies = file === undefined || file === JSON.parse(text).base;
+  const applies = !files.has(path) || files.get(path) === JSON.parse(text).base;
   if (!files.has(name) && applies) write({ [name]: text });
   else if (files.get(name) !== text && !name.startsWith(NOTES)) return keep(originalOf(name) ?? name, text, ".gelen");
   return undefined;
 }
 
-/** Hands files to the engine, and keeps each draft whose file they replace. Returns the kept versions. @param {Page.Host} host @param {Workbench.Upload[]} uploads */
+/**
+ * Hands files to the engine, and keeps each draft whose file they replace. A starter file, which may be in the other language, displaces no draft.
+ * @param {Page.Host} host @param {Workbench.Upload[]} uploads
+ */
 async function importFiles(host, uploads) {
   const edited = namesIn(DRAFTS).map((name) => name.slice(DRAFTS.length)).map((path) => ({ path, before: files.get(path), draft: draftOf(path) }));
-  await host.importFiles(uploads);
-  const replaced = edited.filter(({ path, before, draft }) => draft && ![before, draft.base, draft.text].includes(files.get(path)));
-  return replaced.flatMap(({ path }) => setAside(DRAFTS + path) ?? []);
+  const starters = (await (uploads.length ? host.importFiles(uploads) : host.contents()))?.starters ?? [];
+  const displaced = [];
+  for (const { path, before, draft } of edited) {
+    if (!draft || [before, draft.base, draft.text].includes(files.get(path))) continue;
+    if (starters.includes(path)) write({ [DRAFTS + path]: rebased(path, draft.text) });
+    else displaced.push(setAside(DRAFTS + path) ?? []);
+  }
+  return { starters, displaced: displaced.flat() };
 }
 
 /** Says where the unchecked texts are that an import could not leave in the editor. @param {string[]} own @param {string[]} imported */
@@ -147,11 +162,11 @@ export async function importWork(host, chosen) {
     const entries = (await Promise.all(chosen.map(entriesOf))).flat();
     const pageName = (/** @type {string} */ name) => [name.slice(name.indexOf(".prova/"))].find(isPageFile);
     const others = entries.filter(([name]) => !pageName(name));
-    const displaced = others.length ? await importFiles(host, await Promise.all(others.map(([name, bytes]) => upload(name, bytes)))) : [];
+    const { starters, displaced } = await importFiles(host, await Promise.all(others.map(([name, bytes]) => upload(name, bytes))));
     const texts = entries.map(([path, bytes]) => ({ name: pageName(path) ?? "", bytes })).filter(({ name }) => name)
       .map(({ name, bytes }) => ({ name, text: new TextDecoder().decode(bytes) }));
     const damaged = texts.filter(({ name, text }) => !isReadable(name, text));
-    const kept = texts.filter((file) => !damaged.includes(file)).flatMap(({ name, text }) => adopt(name, text) ?? []);
+    const kept = texts.filter((file) => !damaged.includes(file)).flatMap(({ name, text }) => adopt(name, text, starters) ?? []);
     if (displaced.length + kept.length) host.tell(describeKept(displaced, kept));
     if (damaged.length) throw new Error(damaged.map(({ name }) => name).join(", "));
     if (!others.length && !kept.length) host.tell(`{{İçe aktarılan dosya sayısı|Files imported}}: ${entries.length}`);

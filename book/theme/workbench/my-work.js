@@ -5,11 +5,14 @@ import { send } from "./engine.js";
 import { addNotice, dismiss } from "./panel/notices.js";
 import { chooseImport, shortName, showWork } from "./work-dialog.js";
 
+/** @param {Workbench.Request} request */
+const contentsAfter = async (request) => (await send(request))?.events.find((event) => event.do === "contents");
+
 /** @type {Page.Host} */
 const host = {
-  contents: async () => (await send({ do: "contents" }))?.events.find((event) => event.do === "contents"),
+  contents: () => contentsAfter({ do: "contents" }),
   checkExport: () => send({ do: "export" }),
-  importFiles: (files) => send({ do: "import", files }),
+  importFiles: (files) => contentsAfter({ do: "import", files }),
   restoreExam: (name) => send({ do: "restore_exam", name }),
   tell: (text) => addNotice(make("p", {}, text)),
   opener: (name) => (name.startsWith(".prova/oturum") ? () => location.assign(`dashboard.html#session=${shortName(name)}`) : undefined),

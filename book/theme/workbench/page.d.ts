@@ -41,7 +41,7 @@ declare namespace Page {
   interface Host {
     contents(): Promise<Events["contents"] | undefined>;
     checkExport(): Promise<unknown>;
-    importFiles(files: Workbench.Upload[]): Promise<unknown>;
+    importFiles(files: Workbench.Upload[]): Promise<Events["contents"] | undefined>;
     restoreExam(version: string): Promise<unknown>;
     tell(text: string): unknown;
     /** The action that opens a file, if the page has one. */

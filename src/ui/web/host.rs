@@ -156,7 +156,8 @@ impl BrowserHost {
 
     pub(crate) fn list_contents(&mut self) {
         let (answers, titles) = (self.store.answer_names(), self.session_titles());
-        self.outputs.push(PageCommand::Contents { answers, titles });
+        let starters = self.store.starter_names().into_iter().collect();
+        self.outputs.push(PageCommand::Contents { answers, starters, titles });
     }
 
     fn handle_input(&mut self, input: PageInput) {

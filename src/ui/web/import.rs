@@ -102,6 +102,7 @@ impl BrowserHost {
             lines.push(WebMessage::Imported.fill(lang, &[("count", imported.len().to_string())]));
         }
         self.show_message(lines.join("\n"), is_bad);
+        self.list_contents();
     }
 
     fn has_other_text(&self, name: &str, text: &str) -> bool {

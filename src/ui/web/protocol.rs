@@ -185,9 +185,13 @@ pub(crate) enum PageCommand {
         course_link: Option<String>,
         own_text: bool,
     },
-    /// The names of the files that `prova grade` reads, and the titles of the sessions by name.
+    /// Describes the workspace, on request and after an import.
     Contents {
+        /// The names of the files that `prova grade` reads.
         answers: Vec<String>,
+        /// The names of the starter files that are unchanged.
+        starters: Vec<String>,
+        /// The titles of the sessions, by name.
         titles: serde_json::Value,
     },
     Diagnostics {

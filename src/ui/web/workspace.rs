@@ -2,6 +2,8 @@
 //!
 //! `book/theme/workbench/workspace.js` stores the workspace, and lists all of its folders.
 
+use std::collections::BTreeSet;
+
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
 use prova_course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, workspace_path};
 use prova_course::exercise_schema::localized_exercise;
@@ -122,6 +124,24 @@ impl BrowserStore {
             }
         }
         answers
+    }
+
+    /// The names of the files that are an exercise's starter file, in either language.
+    pub(crate) fn starter_names(&self) -> BTreeSet<String> {
+        let ids: BTreeSet<&str> = self.names().filter_map(|name| exercise_of(name)).collect();
+        let mut names = BTreeSet::new();
+        // A practice incident has no file to edit, and is costly to generate.
+        for id in ids.into_iter().filter(|id| embedded_assets::exercise_ids().contains(id)) {
+            for lang in [Lang::Tr, Lang::En] {
+                let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
+                for (name, text) in exercise.iter().flat_map(Exercise::starter_files) {
+                    if self.text(&name) == Some(&text) {
+                        names.insert(name);
+                    }
+                }
+            }
+        }
+        names
     }
 
     fn is_graded(&self, exercise: &Exercise, name: &str) -> bool {

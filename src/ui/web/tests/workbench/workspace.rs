@@ -123,6 +123,19 @@ fn kept_versions_and_other_files_of_an_exercise_are_no_answers() {
 }
 
 #[test]
+fn a_starter_file_is_listed_as_such_after_start_over() {
+    let starters = |bench: &mut Bench| {
+        bench.send(json!({"do": "contents"}));
+        bench.take_event("contents")["starters"].to_string()
+    };
+    let mut bench = Bench::open(exercise("01-a"));
+    bench.send(json!({"do": "save", "files": {"bilet.yaml": "# first"}}));
+    assert!(!starters(&mut bench).contains("/bilet.yaml"));
+    bench.send(json!({"do": "reset"}));
+    assert!(starters(&mut bench.reload(exercise("01-a"))).contains("/bilet.yaml"));
+}
+
+#[test]
 fn an_exam_without_work_never_displaces_one_with_work() {
     let name = format!("exam-{EXAM}.json");
     let open = json!({"do": "exam", "code": EXAM, "part": 0});
