@@ -65,8 +65,10 @@ fn step_is_saved_rewound_and_explained() {
 #[test]
 fn step_without_a_target_is_not_reported_as_done() {
     let dir = scenario_folder("no-target");
-    let (_, _, stderr) = run("shell", ":do crash(follower(etcd))", &dir);
-    assert!(stderr.contains("nothing matched follower(etcd)"), "{stderr}");
+    for step in ["crash(follower(etcd))", "partition([follower(etcd)], [leader(etcd)])"] {
+        let (_, _, stderr) = run("shell", &format!(":do {step}"), &dir);
+        assert!(stderr.contains("nothing matched follower(etcd)"), "{stderr}");
+    }
     let (_, _, stderr) = run(SHELL, ":do crash(follower(scheduler))", &dir);
     assert!(stderr.contains("done") && !stderr.contains("nothing matched"), "{stderr}");
 }

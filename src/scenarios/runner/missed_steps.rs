@@ -91,16 +91,18 @@ impl Miss {
         Miss { suggestion, ..self }
     }
 
+    /// The message, if the reason is that the step's target does not exist or does not run.
+    pub(super) fn describe_missing_target(&self, lang: Lang) -> Option<String> {
+        let is_missing = [MissReason::NoTarget, MissReason::NotRunning].contains(&self.reason);
+        is_missing.then(|| self.reason.fill(lang, &[("name", &self.name)]))
+    }
+
     fn to_finding(&self, step: Option<&PlannedStep>) -> Untested {
         let finding = Untested::new(self.reason.code(), |lang| {
             in_step(step, self.reason.fill(lang, &[("name", &self.name)]), lang)
         });
         finding.at(span_of(step)).suggest(self.suggestion.clone())
     }
-}
-
-pub(super) fn describe_no_target(target: &impl ToString, lang: Lang) -> String {
-    MissReason::NoTarget.fill(lang, &[("name", target.to_string())])
 }
 
 /// Prefixes a message with the step's keyword and time.

@@ -4,7 +4,8 @@ use std::ops::RangeInclusive;
 
 use crate::etcd_properties;
 use crate::kernel::{ChunkedList, EventId, OrderedMap, OrderedSet, SimTime, Span};
-use crate::missed_steps::{ExecutedStep, Preconditions, describe_no_target};
+use crate::missed_steps::{ExecutedStep, Preconditions};
+use crate::observe::CommittedState;
 use crate::scenario::context::{DeferredAction, FaultEnding, StepContext};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::steps::Action;
@@ -151,21 +152,21 @@ impl Run {
         })
     }
 
-    /// If a step is about to stop a process, and nothing matches its target, says so.
+    /// If nothing matches the target of a step that is about to run, says so.
     pub fn describe_missing_target(&self, action: &Action, lang: Lang) -> Option<String> {
-        let target = if let Action::Crash(step) = action {
-            &step.target
-        } else if let Action::Pause(step) = action {
-            &step.target
-        } else if let Action::StopMember(step) = action {
-            &step.target
-        } else {
+        // The first two wait for their container. Whether a static pod exists depends on the earlier steps.
+        if matches!(
+            action,
+            Action::ContainerCrash(_) | Action::Write(_) | Action::RemoveManifest(_)
+        ) {
             return None;
-        };
+        }
         let (mut sim, mut active) = (self.sim.clone(), self.active.clone());
         let cx = StepContext::new(&mut sim, &mut active, &[]);
-        let is_missing = cx.processes(&target.value).is_empty();
-        is_missing.then(|| describe_no_target(&target.value, lang))
+        let unobserved = CommittedState::default();
+        let model = self.observation.as_ref().map_or(&unobserved, |observation| &observation.model);
+        let preconditions = Preconditions { cx: &cx, model, plan: &self.plan, earlier: &[] };
+        preconditions.find_miss(action)?.describe_missing_target(lang)
     }
 
     /// Executes a step of the plan, and records whether its arguments and its target are in order.
