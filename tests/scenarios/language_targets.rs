@@ -134,6 +134,7 @@ fn bad_uses_are_refused_with_one_error() {
         (replicas(", 1, at_most: 2"), "P0533"),
         (replicas(", at_most: \"m\""), "P0534"),
         (of_web("field(\"deployment/web\", \"spec.replicas\", at_least: 0)"), "P0591"),
+        (of_web("field(\"hpa/web\", \"spec.minReplicas\", at_least: 0)"), "P0591"),
         (of_web("field(\"deployment/web\", \"spec.replicas\", at_most: -1)"), "P0592"),
         (of_web("field(\"deployment/web\", \"status.readyReplicas\", at_least: 0)"), "P0591"),
         (replicas(", at_least: \"1k\", at_most: 999"), "P0506"),

@@ -196,8 +196,9 @@ impl FieldPredicate {
     pub(crate) fn is_count(&self) -> bool {
         FieldType::of(self).is_some_and(|field| {
             let name = field.declaration.1;
-            // The API server defaults `replicas`. The `value` of a PriorityClass can be negative.
-            let has_value = name == "replicas" || !field.is_zero_when_omitted.contains(&false);
+            // The API server defaults `replicas` and `minReplicas`. The `value` of a PriorityClass can be negative.
+            let has_value = ["replicas", "minReplicas"].contains(&name)
+                || !field.is_zero_when_omitted.contains(&false);
             let is_integer = matches!(field.shape, BuiltinType::Int32 | BuiltinType::Int64);
             is_integer && has_value && name != "value"
         })
