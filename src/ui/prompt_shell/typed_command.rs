@@ -22,6 +22,8 @@ const CREDENTIAL_FLAGS: [&str; 6] = [
     "--password",
     "--token",
 ];
+/// The common short flags of curl that take no value, and so can precede another one in the same word.
+const CURL_SWITCHES: &str = "46#ILNSfgiksv";
 /// The schemes of an `Authorization` header, in lower case.
 const AUTH_SCHEMES: [&str; 2] = ["basic", "bearer"];
 /// The flags whose value is content of the object that the command writes.
@@ -128,6 +130,9 @@ fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
     {
         return HIDDEN.to_owned();
     }
+    if let Some(flags) = flags_up_to(argument, 'b').filter(|_| argument.contains('=')) {
+        return format!("{flags}{HIDDEN}");
+    }
     let text = hide_cookies(&hide_values(argument, values));
     let (mut shown, mut previous) = (Vec::new(), previous);
     for word in text.split(' ') {
@@ -142,9 +147,15 @@ fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
 /// Hides the value of each `Cookie` header, and of curl's `-b` and `--cookie`. It may hold spaces, and so reaches
 /// to the closing quote.
 fn hide_cookies(text: &str) -> String {
-    let groups = text.split(' ').filter(|word| ends_short_flags(word, 'b'));
-    let groups: Vec<String> = groups.map(|group| format!(" {group} ")).collect();
-    let markers = ["cookie:", " -b", " --cookie ", " --cookie="];
+    let mut groups = Vec::new();
+    for word in text.split(' ') {
+        if ends_short_flags(word, 'b') {
+            groups.push(format!(" {word} "));
+        } else if let Some(flags) = flags_up_to(word, 'b') {
+            groups.push(format!(" {flags}"));
+        }
+    }
+    let markers = ["cookie:", " --cookie ", " --cookie="];
     let lower = text.to_ascii_lowercase();
     let found = groups.iter().map(String::as_str).chain(markers).filter_map(|marker| {
         // curl's `-B` is another option.
@@ -182,7 +193,13 @@ fn is_user_flag(flag: &str) -> bool {
 /// Whether the word is a group of short flags, such as `-su`, that ends with `last`.
 fn ends_short_flags(word: &str, last: char) -> bool {
     let others = word.strip_prefix('-').and_then(|letters| letters.strip_suffix(last));
-    others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphabetic()))
+    others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphanumeric()))
+}
+
+/// The short flags before an attached value, such as `-su` of `-sume:pw`, if they end with `last`.
+fn flags_up_to(word: &str, last: char) -> Option<&str> {
+    let rest = word.strip_prefix('-')?.trim_start_matches(|ch| CURL_SWITCHES.contains(ch));
+    word.strip_suffix(rest.strip_prefix(last)?)
 }
 
 /// Hides a credential in a word without spaces.
@@ -203,8 +220,8 @@ fn hide_credential(previous: &str, word: &str) -> String {
     {
         return format!("{flag}={HIDDEN}");
     }
-    if word.strip_prefix("-u").is_some_and(|value| value.contains(':')) {
-        return format!("-u{HIDDEN}");
+    if let Some(flags) = flags_up_to(word, 'u').filter(|_| word.contains(':')) {
+        return format!("{flags}{HIDDEN}");
     }
     if let Some((scheme, rest)) = word.split_once("://")
         && let Some((user, address)) = rest.split_once('@')
@@ -256,6 +273,9 @@ mod tests {
             ),
             ("run|a|--|curl|-sb|a=1; b=2|web", "run|a|--|curl|-sb|***|web"),
             ("exec|a|--|sh|-c|curl -sLb 'a=1; b=2' web", "exec|a|--|sh|-c|curl -sLb '***' web"),
+            ("run|a|--|curl|-sume:pw|-sba=1; b=2|-bc=3", "run|a|--|curl|-su***|-sb***|-b***"),
+            ("exec|a|--|curl -sb'a=1; b=2' -4sb c=3 web", "exec|a|--|curl -sb'***' -4sb *** web"),
+            ("get|pods|-lapp=web|-ojsonpath={.a:b}", "get|pods|-lapp=web|-ojsonpath={.a:b}"),
             ("run|a|--|curl|-su|me:pw", "run|a|--|curl|-su|***"),
             (r"exec|a|--|curl -H Cookie:\ a=1\;\ b=2 web", r"exec|a|--|curl -H Cookie:\ *** web"),
             ("annotate|node|n1|a=eyJhb.eyJpc.c2ln,b", "annotate|node|n1|a=***,b"),
