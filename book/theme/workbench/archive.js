@@ -139,7 +139,8 @@ async function importFiles(host, uploads) {
   const displaced = [];
   for (const { path, before, draft } of edited) {
     if (!draft || [before, draft.base, draft.text].includes(files.get(path))) continue;
-    if (starters.includes(path)) write({ [DRAFTS + path]: rebased(path, draft.text) });
+    // She may have typed on while the engine worked.
+    if (starters.includes(path)) write({ [DRAFTS + path]: rebased(path, (draftOf(path) ?? draft).text) });
     else displaced.push(setAside(DRAFTS + path) ?? []);
   }
   return { starters, displaced: displaced.flat() };
