@@ -69,6 +69,9 @@ fn step_without_a_target_is_not_reported_as_done() {
         let (_, _, stderr) = run("shell", &format!(":do {step}"), &dir);
         assert!(stderr.contains("nothing matched follower(etcd)"), "{stderr}");
     }
+    let partly = ":do partition([control_plane(1), follower(etcd)], [node(\"n1\")])";
+    let (_, _, stderr) = run("shell", partly, &dir);
+    assert!(stderr.contains("done") && !stderr.contains("nothing matched"), "{stderr}");
     let (_, _, stderr) = run(SHELL, ":do crash(follower(scheduler))", &dir);
     assert!(stderr.contains("done") && !stderr.contains("nothing matched"), "{stderr}");
 }

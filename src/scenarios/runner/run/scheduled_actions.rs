@@ -163,6 +163,14 @@ impl Run {
         }
         let (mut sim, mut active) = (self.sim.clone(), self.active.clone());
         let cx = StepContext::new(&mut sim, &mut active, &[]);
+        // A partition takes effect as long as each side has one target.
+        if let Action::Partition(step) = action
+            && [&step.a, &step.b]
+                .iter()
+                .all(|side| side.iter().any(|one| !cx.sites(&one.value).is_empty()))
+        {
+            return None;
+        }
         let unobserved = CommittedState::default();
         let model = self.observation.as_ref().map_or(&unobserved, |observation| &observation.model);
         let preconditions = Preconditions { cx: &cx, model, plan: &self.plan, earlier: &[] };
