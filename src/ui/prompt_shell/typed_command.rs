@@ -23,7 +23,7 @@ const CREDENTIAL_FLAGS: [&str; 6] = [
     "--token",
 ];
 /// The common short flags of curl that take no value, and so can precede another one in the same word.
-const CURL_SWITCHES: &str = "46#ILNSfgiksv";
+const CURL_SWITCHES: &str = "46#ILNOSfgiksv";
 /// The schemes of an `Authorization` header, in lower case.
 const AUTH_SCHEMES: [&str; 2] = ["basic", "bearer"];
 /// The flags whose value is content of the object that the command writes.
@@ -111,7 +111,23 @@ fn hide_secrets(words: &[String], values: &[String]) -> Vec<String> {
         is_in_pod |= word == "--";
         previous = word;
     }
+    // In another program, a word such as `-suffix=a:b` is one long flag.
+    if words.iter().any(|word| word.contains("curl")) {
+        return shown.iter().map(|argument| hide_attached(argument)).collect();
+    }
     shown
+}
+
+/// Hides the credentials that share a word with curl's short flags, as in `-sume:pw` and `-sbsid=1`.
+fn hide_attached(argument: &str) -> String {
+    if let Some(flags) = flags_up_to(argument, 'b').filter(|_| argument.contains('=')) {
+        return format!("{flags}{HIDDEN}");
+    }
+    let hide = |word: &str| match flags_up_to(word, 'u').filter(|_| word.contains(':')) {
+        Some(flags) => format!("{flags}{HIDDEN}"),
+        None => word.to_owned(),
+    };
+    argument.split(' ').map(hide).collect::<Vec<_>>().join(" ")
 }
 
 fn is_name_char(ch: char) -> bool {
@@ -129,9 +145,6 @@ fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
         && !argument.contains(HIDDEN)
     {
         return HIDDEN.to_owned();
-    }
-    if let Some(flags) = flags_up_to(argument, 'b').filter(|_| argument.contains('=')) {
-        return format!("{flags}{HIDDEN}");
     }
     let text = hide_cookies(&hide_values(argument, values));
     let (mut shown, mut previous) = (Vec::new(), previous);
@@ -151,11 +164,11 @@ fn hide_cookies(text: &str) -> String {
     for word in text.split(' ') {
         if ends_short_flags(word, 'b') {
             groups.push(format!(" {word} "));
-        } else if let Some(flags) = flags_up_to(word, 'b') {
+        } else if let Some(flags) = flags_up_to(word, 'b').filter(|_| text.contains("curl")) {
             groups.push(format!(" {flags}"));
         }
     }
-    let markers = ["cookie:", " --cookie ", " --cookie="];
+    let markers = ["cookie:", " -b", " --cookie ", " --cookie="];
     let lower = text.to_ascii_lowercase();
     let found = groups.iter().map(String::as_str).chain(markers).filter_map(|marker| {
         // curl's `-B` is another option.
@@ -193,7 +206,7 @@ fn is_user_flag(flag: &str) -> bool {
 /// Whether the word is a group of short flags, such as `-su`, that ends with `last`.
 fn ends_short_flags(word: &str, last: char) -> bool {
     let others = word.strip_prefix('-').and_then(|letters| letters.strip_suffix(last));
-    others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphanumeric()))
+    others.is_some_and(|others| others.chars().all(|ch| ch.is_ascii_alphanumeric() || ch == '#'))
 }
 
 /// The short flags before an attached value, such as `-su` of `-sume:pw`, if they end with `last`.
@@ -220,8 +233,8 @@ fn hide_credential(previous: &str, word: &str) -> String {
     {
         return format!("{flag}={HIDDEN}");
     }
-    if let Some(flags) = flags_up_to(word, 'u').filter(|_| word.contains(':')) {
-        return format!("{flags}{HIDDEN}");
+    if word.strip_prefix("-u").is_some_and(|value| value.contains(':')) {
+        return format!("-u{HIDDEN}");
     }
     if let Some((scheme, rest)) = word.split_once("://")
         && let Some((user, address)) = rest.split_once('@')
@@ -273,9 +286,10 @@ mod tests {
             ),
             ("run|a|--|curl|-sb|a=1; b=2|web", "run|a|--|curl|-sb|***|web"),
             ("exec|a|--|sh|-c|curl -sLb 'a=1; b=2' web", "exec|a|--|sh|-c|curl -sLb '***' web"),
-            ("run|a|--|curl|-sume:pw|-sba=1; b=2|-bc=3", "run|a|--|curl|-su***|-sb***|-b***"),
+            ("run|a|--|curl|-sOume:pw|-sba=1; b=2|-bc=3", "run|a|--|curl|-sOu***|-sb***|-b***"),
             ("exec|a|--|curl -sb'a=1; b=2' -4sb c=3 web", "exec|a|--|curl -sb'***' -4sb *** web"),
-            ("get|pods|-lapp=web|-ojsonpath={.a:b}", "get|pods|-lapp=web|-ojsonpath={.a:b}"),
+            ("run|a|--|app|-bind=0.0.0.0|-suffix=a:b", "run|a|--|app|-bind=0.0.0.0|-suffix=a:b"),
+            ("run|a|--|curl|-#u|me:pw", "run|a|--|curl|-#u|***"),
             ("run|a|--|curl|-su|me:pw", "run|a|--|curl|-su|***"),
             (r"exec|a|--|curl -H Cookie:\ a=1\;\ b=2 web", r"exec|a|--|curl -H Cookie:\ *** web"),
             ("annotate|node|n1|a=eyJhb.eyJpc.c2ln,b", "annotate|node|n1|a=***,b"),
