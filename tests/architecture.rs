@@ -3,8 +3,6 @@
 //!
 //! The compiler lets a package import only what its manifest lists, so the layers are checked on the manifests.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 

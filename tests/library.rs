@@ -1,7 +1,5 @@
 //! Uses the Rust names that the manual gives outside its examples. The examples run as the doctests of `book`.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::sync::Arc;
 
 use prova::lab::{

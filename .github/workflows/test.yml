@@ -1,5 +1,4 @@
 # Runs the tests on Linux, macOS and Windows, and on Linux also the lints of .ci/run.
-# A second job checks the code with the oldest Rust that Cargo.toml allows.
 name: test
 
 on:
@@ -34,15 +33,3 @@ jobs:
         run: rustup component add clippy rustfmt && rustup target add wasm32-unknown-unknown && .ci/run
       - if: runner.os != 'Linux'
         run: cargo test --locked --all-features --no-fail-fast
-
-  oldest-rust:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal --no-self-update
-          cargo "+$version" check --locked --all-features

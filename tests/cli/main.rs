@@ -2,8 +2,6 @@
 //!
 //! Scenarios here are small, so that the whole file runs in seconds without optimisation.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};

@@ -2,8 +2,6 @@
 //!
 //! The folders `0.1.0` to `0.13.0` hold each release's inputs and outputs. They are never regenerated.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 mod commands;
 mod exercises;
 mod folder;

@@ -1,7 +1,5 @@
 //! Whole-cluster storage tests: volume binding, and attachment after a node failure.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova_api::{
     Event, Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource, Str,
     Taint, TaintEffect, VolumeAttachment,

@@ -1,7 +1,5 @@
 //! Tests marks and reviews that a student could appeal: other spellings, and several mistakes at once.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova_course::practice::{self, Request};
 use prova_course::review::{Effect, review};
 use prova_ui_texts::Lang;

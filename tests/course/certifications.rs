@@ -1,7 +1,5 @@
 //! Tests the appendix that maps the topics of the CNCF's exams to exercises.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova_course::embedded_assets::exercise_ids;
 
 const TURKISH: &str = include_str!("../../book/src/ek-sertifikalar.md");

@@ -1,7 +1,5 @@
 //! Tests that neither reading nor a scratch copy decides which of a student's copies is graded.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -1,7 +1,5 @@
 //! Tests that `prova grade` destroys no file, and that no limit or failure of its own gives a student 0 points.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 

@@ -1,7 +1,5 @@
 //! Tests that a class gets the same rows however it is packed and named, and that the later hand-in counts.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 

@@ -1,7 +1,5 @@
 //! Tests what the class report shows, with and without the exam's secret word.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::path::Path;
 
 use prova_course::exam::ExamCode;

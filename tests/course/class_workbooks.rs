@@ -1,7 +1,5 @@
 //! Tests that a class list in a workbook gives the codes of the same list in CSV, or a clear error.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 

@@ -1,7 +1,5 @@
 //! Tests exam codes, class lists, the time limit, and the grading of handed-in files.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;

@@ -1,8 +1,6 @@
 //! Tests that a student can understand a mark, that the review of a failed attempt is true, and that practice
 //! follows the course.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 

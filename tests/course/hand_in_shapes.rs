@@ -1,7 +1,5 @@
 //! Tests that the same work gets the same grade in any folder or archive layout, and that every zero has a reason.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::path::Path;
 
 use prova_course::embedded_assets;

@@ -1,8 +1,6 @@
 //! Tests that no grade is lost or given to the wrong student, and that the files generated for teachers open
 //! in the applications that teachers use.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::Write as _;
 use std::path::Path;
 

@@ -1,7 +1,5 @@
 //! Every keyword of the scenario language is used by a scenario, and the template loads without diagnostics.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;

@@ -1,7 +1,5 @@
 //! Manifest and incident exercises on the command line.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;

@@ -1,7 +1,5 @@
 //! Student, teacher and CI see one mark, and looking at a hand-in changes nothing.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -1,8 +1,6 @@
 //! Tests `prova practice`: generated incidents, their verification, a teacher's causes and the learner's
 //! history.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeSet;
 use std::path::Path;
 

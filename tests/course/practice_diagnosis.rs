@@ -1,7 +1,5 @@
 //! Tests that diagnosing the cluster of a practice incident identifies the faulty object and field.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::sync::Arc;
 
 use prova_course::embedded_assets::WorkspaceSources;

@@ -1,7 +1,5 @@
 //! `prova quiz`: questions, notes, score and exit code.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::Write as _;
 use std::process::Stdio;
 

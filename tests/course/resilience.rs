@@ -1,7 +1,5 @@
 //! Tests that a repair is graded by its resilience and the operations it allows, not by names or spelling.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova_course::practice::{self, Request};
 use serde_json::{Value, json};
 

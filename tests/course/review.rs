@@ -1,7 +1,5 @@
 //! Tests the review of a repair, and the rule that a repair must not weaken the cluster.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova_course::practice::{self, Request};
 use prova_course::review::{Effect, review};
 use prova_ui_texts::Lang;

@@ -1,7 +1,5 @@
 //! Tests that each exercise requires only fields and commands that its chapter or an earlier chapter teaches.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeSet;
 
 use prova_course::embedded_assets::{chapter_paths, exercise_file_path, exercise_ids, text};

@@ -1,7 +1,5 @@
 //! Features for teachers: grading, hidden seeds, custom courses and bug switches.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::path::{Path, PathBuf};
 
 use prova_course::embedded_assets;

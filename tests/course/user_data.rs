@@ -1,7 +1,5 @@
 //! The user data directory initializes new workspaces, stores the language, and is ignored by grading.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;

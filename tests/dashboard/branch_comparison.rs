@@ -2,8 +2,6 @@
 //!
 //! The expected values come from the simulated world and the request counters, never from a diagnosis.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeMap;
 
 use prova_api::{Kind, ObjectKey, Pod};

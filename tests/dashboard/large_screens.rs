@@ -44,7 +44,7 @@ fn largest_blank_area_in_each_view_is_under_25_percent_of_screen() {
         let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         keys(&mut app, "g 120s enter");
         for view in views {
-            keys(&mut app, &format!("1 {} {view}", &view[..1].replace(':', "1")));
+            keys(&mut app, &format!("1 {} {view}", view[..1].replace(':', "1")));
             app.hush();
             let (width, height, text) =
                 (usize::from(size.0), usize::from(size.1), screen_text(&mut app));

@@ -1,7 +1,5 @@
 //! The command line of the differential test.
 
-#![expect(clippy::print_stdout, reason = "this is a front end")]
-
 use std::path::Path;
 use std::process::ExitCode;
 

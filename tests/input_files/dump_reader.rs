@@ -1,7 +1,5 @@
 //! Tests that the incremental dump reader either matches the full YAML reader or declines the input.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 

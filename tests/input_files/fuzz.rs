@@ -1,7 +1,5 @@
 //! Fuzzes the loader: no input makes it panic or hang, and its diagnostics render in both languages.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::fs;
 use std::path::Path;
 

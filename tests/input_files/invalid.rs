@@ -4,7 +4,6 @@
 //! afterwards.
 
 #![expect(clippy::disallowed_methods, reason = "the switch that rewrites golden files")]
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::fs;
 use std::path::{Path, PathBuf};

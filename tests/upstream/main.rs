@@ -6,7 +6,6 @@
 //!
 //! `cargo test --test upstream -- quantity` runs only the files whose name contains the word.
 
-#![expect(clippy::print_stdout, reason = "the table is what this test is for")]
 #![expect(clippy::disallowed_methods, reason = "PROVA_VECTORS names another folder of cases")]
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -413,7 +413,7 @@ impl ApiServer {
         let mut next = match outcome {
             WriteOutcome::Unchanged => return Ok(()),
             WriteOutcome::Put(next) | WriteOutcome::Delete(next) => {
-                Some(next).filter(|_| call.operation == Operation::Update)
+                (call.operation == Operation::Update).then_some(next)
             }
         };
         let before = next.as_deref().cloned();

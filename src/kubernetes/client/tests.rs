@@ -31,7 +31,7 @@ struct PodWatcher {
 }
 
 fn node_index_key(pod: &Pod) -> Option<IndexKey> {
-    Some(IndexKey::Name(pod.spec.node_name.clone())).filter(|_| !pod.spec.node_name.is_empty())
+    (!pod.spec.node_name.is_empty()).then(|| IndexKey::Name(pod.spec.node_name.clone()))
 }
 
 impl PodWatcher {

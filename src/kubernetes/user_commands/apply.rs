@@ -107,7 +107,7 @@ impl ApplyCommand {
             }
             (ApplyStep::Map(kind), Err(status)) => {
                 let is_missing = status.reason == StatusReason::NotFound;
-                self.skip_unmapped_kind(kind, Some(status.message).filter(|_| !is_missing));
+                self.skip_unmapped_kind(kind, (!is_missing).then_some(status.message));
                 self.next_call()
             }
             (ApplyStep::Get, Ok(ApiOk::Object(current))) => {

@@ -280,7 +280,7 @@ fn run_kustomize(folder: &str, lang: Lang) -> Result<String, InputArgError> {
                 return Err(InputArgError(CliMessage::KustomizeFailed.fill(lang, &args)));
             }
         };
-        let text = Some(decode(output.stdout).text).filter(|_| output.status.success());
+        let text = output.status.success().then(|| decode(output.stdout).text);
         return text.ok_or_else(|| {
             let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
             let args = [("program", format!("{program} {verb}")), ("why", stderr)];

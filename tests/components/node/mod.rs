@@ -1,7 +1,6 @@
 //! Single-node tests: the kubelet, runtime, proxy and a client against a fake API server.
 
 #![expect(clippy::wildcard_enum_match_arm, reason = "other variants are irrelevant")]
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod commands;
 mod harness;

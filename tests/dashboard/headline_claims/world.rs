@@ -92,8 +92,7 @@ impl World<'_> {
         let found = self.run.sim().world().find(Kind::Node, &ObjectKey::new("", name));
         let Object::Node(node) = found? else { return None };
         let ready = node.status.conditions.get("Ready")?;
-        Some(ready.last_transition_time?.0)
-            .filter(|_| ready.status != prova_api::ConditionStatus::True)
+        (ready.status != prova_api::ConditionStatus::True).then_some(ready.last_transition_time?.0)
     }
 
     pub(super) fn crashed_at(&self, name: &str) -> Option<SimTime> {

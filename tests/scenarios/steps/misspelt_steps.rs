@@ -68,7 +68,7 @@ fn name_offsets(word: &str, source: &str) -> Vec<usize> {
     offsets.extend(source.find("scheduler(").map(|at| at + "scheduler(".len()));
     offsets.extend(source.find("leader(etcd").map(|at| at + "leader(etcd".len()));
     let quotes: Vec<usize> = source.match_indices('"').map(|(at, _)| at).collect();
-    for pair in quotes.chunks_exact(2) {
+    for pair in quotes.as_chunks::<2>().0 {
         let literal = &source[pair[0] + 1..pair[1]];
         // What follows `--` runs in a container, and may name a file that it creates.
         let literal = literal.split_once(" -- ").map_or(literal, |(command, _)| command);

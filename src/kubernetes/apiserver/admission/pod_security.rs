@@ -90,7 +90,7 @@ impl Plugin for PodSecurity {
             return warnings.map(|text| AdmissionNotice::Warning(text.into())).collect();
         }
         let pointer = match Pod::of(object) {
-            Some(pod) => Some("").filter(|_| needs_evaluation(call, pod)),
+            Some(pod) => needs_evaluation(call, pod).then_some(""),
             None => {
                 TEMPLATE_PATHS.iter().find(|(kind, _)| *kind == object.kind()).map(|entry| entry.1)
             }

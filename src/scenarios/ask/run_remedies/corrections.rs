@@ -176,7 +176,7 @@ impl Corrector<'_> {
             }
             let is_near = |key: &&ObjectKey| key.namespace == *namespace || !kind.is_namespaced();
             let names = self.model.keys(*kind).filter(is_near).map(|key| key.name.to_string());
-            return Some(names.collect()).filter(|_| parent["optional"] != true);
+            return (parent["optional"] != true).then(|| names.collect());
         }
         let sources =
             [("/configMapKeyRef/key", Kind::ConfigMap), ("/secretKeyRef/key", Kind::Secret)];

@@ -185,7 +185,7 @@ impl GroupLog<MemberProgress> {
             }
             let is_waiting =
                 sim.state(slot) == ActorState::Running && known.role == Some(Role::Follower);
-            Some((known.elapsed, known.timeout?)).filter(|_| is_waiting)
+            is_waiting.then_some((known.elapsed, known.timeout?))
         };
         let timers = self.slots().zip(&self.members).map(timer).collect();
         self.push(sim.now(), delivery.member, ElectionEventKind::TimedOut { timers });

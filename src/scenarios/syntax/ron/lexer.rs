@@ -397,7 +397,7 @@ fn parse_number(text: &str) -> Option<RonTokenKind> {
     let mut chars = digits.bytes();
     let is_numeric =
         chars.all(|byte| byte.is_ascii_digit() || matches!(byte, b'.' | b'e' | b'E' | b'+' | b'-'));
-    let float: Option<f64> = Some(text).filter(|_| is_numeric).and_then(|text| text.parse().ok());
+    let float: Option<f64> = is_numeric.then_some(text).and_then(|text| text.parse().ok());
     float.filter(|float| float.is_finite()).map(RonTokenKind::Float)
 }
 

@@ -110,7 +110,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let printer = Printer::new(cx)?;
     let condition = WaitCondition::parse(args.get_str("for"))?;
     let timeout = args.duration_nanos("timeout").unwrap_or(30 * SECOND_NANOS);
-    let deadline = Some(cx.now_nanos.saturating_add(timeout)).filter(|_| timeout >= 0);
+    let deadline = (timeout >= 0).then_some(cx.now_nanos.saturating_add(timeout));
     let selection = cx.repeat_until_done((), |cx, ()| {
         let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
         let is_missing = selection.errors.iter().all(|error| error.status_code() == 404)

@@ -129,8 +129,8 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
         let max_chars = segment.looks * LANE_WIDTH_CHARS / samples.max(1);
         // A segment that shows a count has the `Waiting` tone even though nothing is waiting, so use the
         // lane's default colour for it.
-        let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting || size.is_none());
-        let wide = Some("genis").filter(|_| label.chars().count() < max_chars);
+        let tone = (*tone != LaneTone::Waiting || size.is_none()).then_some(tone_class(*tone));
+        let wide = (label.chars().count() < max_chars).then_some("genis");
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");
         let classes = if classes.is_empty() { classes } else { format!(" class=\"{classes}\"") };
         let height = size.map(|size| format!(";--y:{}%", size * 100 / max)).unwrap_or_default();

@@ -81,8 +81,8 @@ fn mounted_files_are_checked_as_arguments_are() {
         root.insert(&path[1..], Inode::file(text.as_bytes()));
         let mounts = [Mount { path: "/".into(), ..Mount::default() }];
         let files = Files { volumes: &mut [root], mounts: &mounts, user: &User::default() };
-        let settings = image_of(&pod)
-            .server_settings(Some(&files).filter(|_| image_of(&pod).reads_configuration()));
+        let settings =
+            image_of(&pod).server_settings(image_of(&pod).reads_configuration().then_some(&files));
         let found = settings.crash.as_ref().map(|crash| format!("exit {}", crash.code));
         let found = found
             .or(settings.loopback.as_ref().map(|_| "loopback".to_owned()))

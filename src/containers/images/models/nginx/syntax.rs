@@ -41,7 +41,8 @@ const fn is_space(ch: char) -> bool {
 pub(super) fn parse(file: &str, text: &str) -> Option<Result<Vec<Directive>, String>> {
     let mut parser =
         Parser { chars: text.chars().peekable(), file: file.into(), line: 1, is_too_deep: false };
-    Some(parser.block(0)).filter(|_| !parser.is_too_deep)
+    let directives = parser.block(0);
+    (!parser.is_too_deep).then_some(directives)
 }
 
 impl Parser<'_> {

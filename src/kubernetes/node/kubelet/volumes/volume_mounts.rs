@@ -89,7 +89,7 @@ fn check_volume(
         check_volume_items(view, (Kind::ConfigMap, &map.name), &map.items, map.optional)?;
     }
     if let Some(claim) = volume.claim_of(&pod.metadata.name) {
-        let owner = Some(pod).filter(|_| !volume.ephemeral.is_none());
+        let owner = (!volume.ephemeral.is_none()).then_some(pod);
         return pvc_mount_checks::check_claim_mountable(view, (&claim, owner), node);
     }
     if let Some(secret) = &volume.secret {

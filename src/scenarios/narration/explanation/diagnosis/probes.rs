@@ -218,7 +218,7 @@ impl Explainer<'_> {
             return Some(
                 self.in_progress(ProbeDiagnosis::NotPassedYet, args)
                     .field(field)
-                    .waiting(Some(wait).filter(|_| recovered == started))
+                    .waiting((recovered == started).then_some(wait))
                     .because(starting),
             );
         }

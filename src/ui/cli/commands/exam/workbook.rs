@@ -100,9 +100,10 @@ fn unpack_ods_content(bytes: &[u8]) -> Result<Option<Vec<u8>>, WorkbookError> {
     let mut content = None;
     for index in 0..archive.len() {
         let entry = archive.by_index(index).map_err(damaged)?;
-        let is_content = entry.name().eq_ignore_ascii_case(ODS_CONTENT);
+        let name = entry.name().map_err(damaged)?;
+        let is_content = name.eq_ignore_ascii_case(ODS_CONTENT);
         if is_content && content.is_some() {
-            return Err(damaged(entry.name()));
+            return Err(damaged(name));
         }
         let mut limited = entry.take(bytes_left + 1);
         let size = if is_content {

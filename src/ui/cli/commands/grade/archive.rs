@@ -329,7 +329,8 @@ fn list_members(archive: &mut Archive<'_>) -> Vec<Member> {
 }
 
 fn describe_member(archive: &mut Archive<'_>, index: usize) -> Member {
-    let mut name = archive.name_for_index(index).map(from_turkish_code_page).unwrap_or_default();
+    let listed = archive.name_for_index(index).and_then(Result::ok);
+    let mut name = listed.as_deref().map(from_turkish_code_page).unwrap_or_default();
     let (mut size, mut refusal) = (0, Some(ExamText::EntryDamaged));
     let mut saved = SavedTime::default();
     if let Ok(entry) = archive.by_index_raw(index) {

@@ -41,12 +41,13 @@ impl SavedTime {
         modified: Option<zip::DateTime>,
         mut fields: impl Iterator<Item = &'f ExtraField>,
     ) -> SavedTime {
-        let utc = fields.find_map(|field| match field {
-            ExtraField::ExtendedTimestamp(times) => times.mod_time().map(i64::from),
-            ExtraField::Ntfs(times) => {
-                let seconds = i64::try_from(times.mtime() / NTFS_TICKS_PER_SECOND).ok()?;
-                (seconds > 0).then_some(seconds + days_since_epoch(1601, 1, 1)? * 86_400)
+        let utc = fields.find_map(|field| {
+            if let ExtraField::ExtendedTimestamp(times) = field {
+                return times.mod_time().map(i64::from);
             }
+            let ExtraField::Ntfs(times) = field else { return None };
+            let seconds = i64::try_from(times.mtime() / NTFS_TICKS_PER_SECOND).ok()?;
+            (seconds > 0).then_some(seconds + days_since_epoch(1601, 1, 1)? * 86_400)
         });
         let local = modified.filter(|time| time.year() > FIRST_ZIP_YEAR).and_then(|time| {
             let days =

@@ -249,7 +249,7 @@ impl LessonNavigator {
             suggests.then(|| ui.fixed_key_hint("Tab", GuidedPathText::BarCopy)),
             (!state.has_typed).then(|| ui.fixed_key_hint("Backspace", GuidedPathText::BarBack)),
             Some(ui.fixed_key_hint("Esc", GuidedPathText::BarMap)),
-            Some(scroll).filter(|_| !suggests || state.has_typed),
+            (!suggests || state.has_typed).then_some(scroll),
         ];
         hints.into_iter().flatten().collect()
     }
