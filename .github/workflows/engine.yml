@@ -16,7 +16,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: "22"
+          node-version: "26"
           package-manager-cache: false
       - run: bash .ci/install-toolchain --target wasm32-unknown-unknown
       - run: .ci/web-engine --out target/web-engine
