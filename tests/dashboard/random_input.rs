@@ -11,7 +11,7 @@ use prova_dashboard::default_key_bindings::BINDINGS;
 use prova_dashboard::hosting::{chapter_ids, handle_click};
 use prova_dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use prova_dashboard::plain_text_renderer::sentences;
-use prova_kernel::Span;
+use prova_kernel::{SimTime, Span};
 use prova_runner::Run;
 use prova_ui_texts::Lang;
 use ratatui::buffer::Buffer;
@@ -283,4 +283,54 @@ fn a_lesson_goes_on_in_batches_after_a_comparison_of_forks() {
         send(&mut app, &Input::Keys(keys));
     }
     send(&mut app, &Input::Wait);
+}
+
+/// A lesson at the end of a run that has more steps than one input may cost.
+fn at_end_of_long_lesson() -> (App, SimTime) {
+    let start = Start::Lesson("07-podun-omru".into(), 11);
+    let mut app = open_start(&start, DisplayOptions::default());
+    [Input::Keys("g 999h enter"), Input::Wait].iter().for_each(|input| send(&mut app, input));
+    let cursor = app.timeline().unwrap().1.cursor();
+    assert!(cursor.step > MAX_STEPS_PER_INPUT);
+    (app, cursor.at)
+}
+
+#[test]
+fn action_at_the_end_of_a_long_run_extends_it_in_batches_while_later_keys_wait() {
+    let (mut app, end) = at_end_of_long_lesson();
+    send(&mut app, &Input::Keys(":do space crash(node(\"n1\")) enter"));
+    assert!(app.is_chasing());
+    // A saved session does not open if it has a step after its end.
+    assert!(app.timeline().unwrap().1.actions().is_empty());
+    send(&mut app, &Input::Keys(":do space crash(node(\"n2\")) enter g 40m enter"));
+    send(&mut app, &Input::Wait);
+
+    let (_, timeline) = app.timeline().unwrap();
+    let times: Vec<SimTime> = timeline.actions().iter().map(|(at, _)| at).collect();
+    assert_eq!(times, [end + Span::nanos(1), end + Span::nanos(2)]);
+    assert_eq!(timeline.cursor().at, SimTime::from_secs(40 * 60));
+}
+
+#[test]
+fn ctrl_c_cancels_an_action_at_the_end_of_a_long_run() {
+    let (mut app, end) = at_end_of_long_lesson();
+    send(&mut app, &Input::Keys(":do space crash(node(\"n1\")) enter ctrl+c"));
+    send(&mut app, &Input::Wait);
+
+    let (_, timeline) = app.timeline().unwrap();
+    assert!(timeline.end() == end && timeline.actions().is_empty());
+}
+
+#[test]
+fn write_at_the_end_of_a_long_run_extends_it_in_batches() {
+    let (mut app, end) = at_end_of_long_lesson();
+    send(&mut app, &Input::Keys(":kubectl enter"));
+    send(&mut app, &Input::Paste("kubectl create configmap late".to_owned()));
+    send(&mut app, &Input::Key(KeyPress::of(Key::Enter)));
+    assert!(app.is_chasing());
+    send(&mut app, &Input::Wait);
+
+    assert!(app.timeline().unwrap().1.end() > end);
+    let screen = sentences(&app.screen()).join("\n");
+    assert!(screen.contains("configmap/late created"), "{screen}");
 }

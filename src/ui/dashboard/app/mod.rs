@@ -201,9 +201,10 @@ impl App {
         let update = session.tick(elapsed);
         let changed = self.ui.apply_update(update);
         let polled = self.poll_kubectl();
+        let handled = self.handle_deferred_input();
         let found = self.lessons.find_step_time(&mut self.ui);
         let advanced = self.with_lessons(LessonNavigator::update_guided_path) || found;
-        self.on_playback_paused() || advanced || changed || polled || replayed
+        self.on_playback_paused() || advanced || changed || polled || handled || replayed
     }
 
     /// Returns to the list of lessons, after warning about unsaved changes.

@@ -1,5 +1,6 @@
 //! The state of an open scenario: its branches, panes and visible panels.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::api::Kind;
@@ -9,6 +10,7 @@ use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::practice::Request;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{Chapter, embedded_assets};
+use crate::dashboard::app::input::deferred_input::DeferredInput;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
@@ -97,6 +99,7 @@ pub(super) struct OpenScenario {
     pub(super) seek: Option<PendingSeek>,
     /// The cursor's time when the seek started.
     pub(super) seek_start: SimTime,
+    pub(super) deferred_input: VecDeque<DeferredInput>,
     /// The time at which the pending step to the next or previous event began.
     pub(super) step_origin: Option<SimTime>,
     /// The compared branch that is catching up, and its target time.
@@ -206,6 +209,7 @@ impl OpenScenario {
             playing: false,
             seek: None,
             seek_start: SimTime::ZERO,
+            deferred_input: VecDeque::new(),
             step_origin: None,
             following: None,
             pending_time: Span::ZERO,

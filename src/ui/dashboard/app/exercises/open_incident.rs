@@ -369,7 +369,7 @@ impl Exercises {
         // time is extended as needed.
         (session.is_served, session.saved) = (true, true);
         session.is_unsolved &= self.progress.revealed_cause(&exercise_session.exercise).is_none();
-        session.extend_run("");
+        session.extend_run();
         if are_views_locked {
             session.focus = Focus::Task;
         }

@@ -116,7 +116,11 @@ impl OpenScenario {
     }
 
     /// Moves the current timeline to a new branch and restores `previous` on the old one.
-    pub(super) fn move_timeline_to_new_branch(&mut self, mut previous: Timeline, name: &str) {
+    pub(in crate::app) fn move_timeline_to_new_branch(
+        &mut self,
+        mut previous: Timeline,
+        name: &str,
+    ) {
         let from = self.current;
         previous.take_bookmarks_of(self.timeline());
         let timeline = std::mem::replace(self.timeline_mut(), previous);

@@ -1,26 +1,18 @@
 //! The dashboard's side of `:serve`. The host owns the socket and borrows the timeline.
 
-use std::sync::Arc;
-
 use crate::dashboard::page_model::Role;
-use crate::kernel::{SimTime, Span};
-use crate::runner::{END_MARGIN, RunOptions, SeekTarget, Timeline};
-use crate::scenario::Plan;
-use crate::scenario::insert_source_entry::with_field;
+use crate::kernel::Span;
+use crate::runner::Timeline;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::serve::ServeCommandText;
 
 use super::lend_timeline_to_clients::ClientPosition;
 use crate::dashboard::app::menus::prompt_overlay::PromptKind;
-use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
+use crate::dashboard::app::playback::run_extension::catch_up;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::app::{App, HostEffect};
-
-const MIN_EXTENSION: Span = Span::mins(10);
-/// The latest end time of a served run. It is limited because the dashboard keeps all observations in memory.
-const MAX_END_TIME: SimTime = SimTime::from_secs(4 * 3600);
 
 #[derive(Debug)]
 pub(in crate::app) struct ServerSession {
@@ -168,76 +160,4 @@ impl App {
         let action = last.action.title(lang);
         self.tell(Role::Act, KubectlPromptText::ClientAction.fill(lang, &[("what", action)]));
     }
-}
-
-impl OpenScenario {
-    /// Whether the run is extended when it reaches its end.
-    pub(in crate::app) fn can_extend(&self) -> bool {
-        self.is_served && self.has_room_to_extend()
-    }
-
-    pub(in crate::app) fn has_room_to_extend(&self) -> bool {
-        !self.is_large_cluster() && self.timeline().end() < MAX_END_TIME
-    }
-
-    /// Like [`Self::extend_run`], also for a run that is not served.
-    pub(in crate::app) fn extend_for_write(&mut self, name: &str) -> bool {
-        let was_served = std::mem::replace(&mut self.is_served, true);
-        let is_extended = self.extend_run(name);
-        self.is_served = was_served;
-        is_extended
-    }
-
-    /// Doubles the length of a run that is about to end, by replaying it with its user actions. An original
-    /// run keeps its end and verdict, and continues as a branch called `name`.
-    pub(in crate::app) fn extend_run(&mut self, name: &str) -> bool {
-        let Some(mut extended) = self.extension(None) else { return false };
-        while !catch_up(&mut extended, self.timeline(), u64::MAX) {}
-        self.continue_with(extended, name);
-        true
-    }
-
-    /// If the run is about to end, returns `pending`, or else the run with a later end at time zero.
-    fn extension(&self, pending: Option<Timeline>) -> Option<Timeline> {
-        let (run, end) = (self.timeline().run(), self.timeline().end());
-        if !self.can_extend() || end.since(self.now()) >= END_MARGIN {
-            return None;
-        }
-        pending.or_else(|| {
-            let mut plan = Plan::clone(run.plan());
-            plan.until = (end + end.since(SimTime::ZERO).max(MIN_EXTENSION)).min(MAX_END_TIME);
-            Timeline::new(
-                Arc::new(plan),
-                RunOptions { seed: Some(run.sim().seed()), observe: true },
-            )
-            .ok()
-        })
-    }
-
-    fn continue_with(&mut self, mut extended: Timeline, name: &str) {
-        let until = extended.end();
-        extended.take_bookmarks_of(self.timeline());
-        let previous = std::mem::replace(self.timeline_mut(), extended);
-        if self.branches[self.current].origin.is_some() {
-            self.move_timeline_to_new_branch(previous, name);
-        }
-        self.snapshot = None;
-        let until = format!("\"{}\"", until.since(SimTime::ZERO));
-        let text = &mut self.branches[self.current].text;
-        *text = text.as_deref().and_then(|text| with_field(text, &["until"], &until));
-    }
-}
-
-/// Replays about `steps` steps of `timeline` in `extended`. Returns true once both have the same cursor.
-fn catch_up(extended: &mut Timeline, timeline: &Timeline, steps: u64) -> bool {
-    let start = extended.cursor().step;
-    // Preserve the order, because an in-flight write is identified by its action's index.
-    for (at, action) in timeline.actions().iter_from(extended.actions().len()) {
-        let before = SeekTarget::Time(at.saturating_sub(Span::nanos(1)));
-        if extended.cursor().step.abs_diff(start) > steps || !extended.go_on(before, steps) {
-            return false;
-        }
-        extended.act(action.clone());
-    }
-    extended.go_on(SeekTarget::Back(timeline.cursor()), steps)
 }

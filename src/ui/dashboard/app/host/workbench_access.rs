@@ -168,7 +168,7 @@ impl App {
 
     /// Extends a run that is about to end. Returns whether it was extended.
     pub fn extend_run(&mut self) -> bool {
-        self.ui.session.as_mut().is_some_and(|session| session.extend_for_write(""))
+        self.ui.session.as_mut().is_some_and(|session| session.extend_run())
     }
 
     /// Replaces the user's actions with `steps`. Each is a virtual time in nanoseconds and the text of a

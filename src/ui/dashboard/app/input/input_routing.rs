@@ -1,5 +1,6 @@
 //! Routes key presses and command lines to the lesson, the prompt, the exercise or the panels.
 
+use crate::dashboard::app::input::deferred_input::DeferredInput;
 use crate::dashboard::cells::paging::task_pane_rows;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
@@ -34,6 +35,9 @@ const fn projector_arrow_command(press: KeyPress) -> Option<Command> {
 impl App {
     /// Handles a key press.
     pub fn press(&mut self, press: KeyPress) {
+        if self.defer_key(press) {
+            return;
+        }
         self.ui.notice = None;
         if self.exercises.buffer_type_ahead(&self.ui, press) {
             return;
@@ -109,6 +113,9 @@ impl App {
 
     /// Inserts pasted text into the open input line, if there is one.
     pub fn paste(&mut self, text: &str) {
+        if let Some(queue) = self.deferred_input() {
+            return queue.push_back(DeferredInput::Paste(text.to_owned()));
+        }
         self.kubectl.dismiss_text_overlay(&mut self.ui);
         if self.kubectl.has_keyboard_focus(&self.ui) {
             self.kubectl.paste_text(text);

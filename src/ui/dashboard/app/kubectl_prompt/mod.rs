@@ -57,6 +57,8 @@ pub(super) struct KubectlPrompt {
     /// The input lines that have not been run yet.
     queued: VecDeque<String>,
     command_line: String,
+    /// The branch whose run is being extended for that command.
+    extended_branch: Option<usize>,
     /// What that command has printed, up to `CAPTURED_BYTES_MAX`.
     captured: String,
     /// The count of opened scenarios and the timeline position at the last poll.

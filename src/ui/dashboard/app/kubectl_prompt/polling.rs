@@ -23,6 +23,7 @@ impl KubectlPrompt {
     pub(in crate::app) fn poll_command(&mut self, ui: &mut UiState) -> bool {
         let (before, mut has_changed) = (std::mem::discriminant(&self.status()), false);
         while ui.client_position().is_some() {
+            self.report_extension(ui);
             self.follow_rewind(ui);
             self.postpone_jump_to_end(ui);
             has_changed |= self.poll_shell(ui);
@@ -80,22 +81,27 @@ impl KubectlPrompt {
         self.is_jump_postponed = false;
     }
 
-    /// Gives the run a later end if a command waits for one. Returns whether it did.
+    /// Starts to extend the run if a command waits for one. Returns whether it did.
     fn extend_run(&mut self, ui: &mut UiState) -> bool {
         let (Some(shell), Some(session)) = (&mut self.shell, &mut ui.session) else { return false };
         if !shell.take_extension_request() {
             return false;
         }
-        let branch = session.current;
+        self.extended_branch = Some(session.current);
         let line = shell.masked_line(session.timeline().run());
-        if !session.extend_for_write(&line.chars().take(BRANCH_NAME_CHARS).collect::<String>()) {
-            return false;
-        }
-        if session.current != branch && !(session.is_scratch && session.is_reading) {
+        session.start_extension(&line.chars().take(BRANCH_NAME_CHARS).collect::<String>())
+    }
+
+    /// Says so if the extension has opened a branch.
+    fn report_extension(&mut self, ui: &UiState) {
+        let (Some(branch), Some(session)) = (self.extended_branch.take(), &ui.session) else {
+            return;
+        };
+        let has_branched = session.continues == Some((branch, session.current));
+        if has_branched && !(session.is_scratch && session.is_reading) {
             let args = [("number", (session.current + 1).to_string())];
             self.print(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
         }
-        true
     }
 
     fn poll_shell(&mut self, ui: &mut UiState) -> bool {

@@ -1,5 +1,6 @@
 //! Handles submitted prompts and menu selections.
 
+use crate::dashboard::app::input::deferred_input::DeferredInput;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
@@ -379,15 +380,16 @@ impl App {
         }
     }
 
-    fn apply_user_action(&mut self, action: UserAction) -> Result<(), String> {
+    pub(in crate::app) fn apply_user_action(&mut self, action: UserAction) -> Result<(), String> {
         if self.exercises.reject_if_forbidden_in_incident(&mut self.ui, Command::Menu) {
             return Ok(());
         }
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         session.stop();
         let (at, source) = (session.now(), action.words.clone());
-        if !self.exercises.is_open() {
-            session.extend_for_write(&source);
+        if !self.exercises.is_open() && session.start_extension(&source) && session.is_extending() {
+            session.deferred_input.push_back(DeferredInput::Action(Box::new(action), at));
+            return Ok(());
         }
         self.exercises.offer_to_save_action(&mut self.ui, at, &action);
         let Some(session) = &mut self.ui.session else { return Ok(()) };

@@ -1,20 +1,22 @@
 //! Incremental seeking to a time, a fact, a condition or a bookmark.
 //!
 //! A key press starts a seek and runs the first batch of steps, which in a small cluster completes it. Later
-//! ticks run the remaining batches. Esc and Space cancel the seek and leave the cursor where it is.
+//! ticks run the remaining batches. Esc and Space cancel the seek and leave the cursor where it is,
+//! except while a run is extended; see `deferred_input`.
 
 use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
 use crate::observe::Observation;
 use crate::runner::{
     MultiSeedEvaluation, PredicateSearch, SearchStatus, SeedPredicateIntervals, SeekTarget,
-    TimeMarker, TimelinePosition, TimelinePreview,
+    TimeMarker, Timeline, TimelinePosition, TimelinePreview,
 };
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Lang, fold_case_and_diacritics};
 
 use super::goto_parser::{self, GotoTarget};
 use super::playback_controls::BATCH_STEPS;
+use super::run_extension::catch_up;
 use super::seek_to_fact::{BackwardSearch, ForwardSearch};
 use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
@@ -45,6 +47,9 @@ pub(in crate::app) enum PendingSeek {
     Moment(Box<TimelinePreview>, String),
     /// Evaluates a query with many random seeds, without moving the timeline cursor.
     Seeds(Box<MultiSeedEvaluation>, String),
+    /// Replays the run in this timeline, which has a later end, and then switches to it. The text names the
+    /// branch that an original run needs.
+    Extension(Box<Timeline>, String),
 }
 
 /// A notice shown to the user.
@@ -148,6 +153,13 @@ impl OpenScenario {
                 }
             },
             PendingSeek::Bookmark(search) => self.advance_to_bookmark(search, steps),
+            PendingSeek::Extension(extended, name) => {
+                if !catch_up(extended, self.timeline(), steps) {
+                    return SeekProgress::Pending;
+                }
+                self.continue_with(Timeline::clone(extended), name);
+                SeekProgress::done(None)
+            }
             PendingSeek::Moment(probe, name) => {
                 if !probe.go_on(steps) {
                     return SeekProgress::Pending;

@@ -73,7 +73,10 @@ impl PlaybackSpeed {
 
 impl OpenScenario {
     pub(in crate::app) fn is_seeking(&self) -> bool {
-        self.seek.is_some() || self.lagging_branch().is_some() || self.unexplored_branch().is_some()
+        self.seek.is_some()
+            || !self.deferred_input.is_empty()
+            || self.lagging_branch().is_some()
+            || self.unexplored_branch().is_some()
     }
 
     /// Whether the current seek is a search that may find nothing.
