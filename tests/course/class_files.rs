@@ -162,6 +162,19 @@ fn an_entry_that_is_not_unpacked_leaves_its_student_ungraded_with_the_cause() {
 }
 
 #[test]
+fn an_unsupported_compression_method_is_not_reported_as_damage() {
+    let dir = test_dir("class-files-compression");
+    let codes = issue_codes("Ada Er\n", &dir);
+    let mut bytes = zip_of([entry("all/Ada Er/work.json", &blank(codes[0]))]);
+    let bzip2 = 12;
+    let central_header = bytes.windows(4).position(|window| window == b"PK\x01\x02").unwrap();
+    bytes[8] = bzip2;
+    bytes[central_header + 10] = bzip2;
+    std::fs::write(dir.join("all.zip"), bytes).unwrap();
+    assert_results(&results("all.zip", &dir), &[("not-graded", "compression method")]);
+}
+
+#[test]
 fn a_huge_answer_or_a_folder_in_its_place_is_invalid() {
     let dir = test_dir("class-files-invalid");
     let answer = "alistirmalar/01-b-gece-nobeti/answer.ron";

@@ -12,7 +12,6 @@ use std::io::{self, BufReader, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
-use zip::result::ZipError;
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::kernel::{OrderedMap, StableSort as _};
@@ -355,16 +354,17 @@ fn read_member(archive: &mut Archive<'_>, member: &Member) -> Result<Vec<u8>, Ex
     if let Some(cause) = member.refusal {
         return Err(cause);
     }
-    let entry = match archive.by_index(member.index) {
-        Ok(entry) if entry.is_symlink() => return Err(ExamText::EntryIsLink),
-        Ok(entry) => entry,
-        Err(ZipError::UnsupportedArchive(_)) => return Err(ExamText::EntryCompression),
-        Err(_) => return Err(ExamText::EntryDamaged),
-    };
+    let entry = archive.by_index(member.index).map_err(|_| ExamText::EntryDamaged)?;
+    if entry.is_symlink() {
+        return Err(ExamText::EntryIsLink);
+    }
     let mut bytes = Vec::with_capacity(usize::try_from(member.size).unwrap_or(0));
     // Limit the number of bytes read, because the size declared in the archive may be false.
-    let is_read = entry.take(member.size + 1).read_to_end(&mut bytes).is_ok();
-    (is_read && bytes.len() as u64 == member.size).then_some(bytes).ok_or(ExamText::EntryDamaged)
+    match entry.take(member.size + 1).read_to_end(&mut bytes) {
+        Ok(count) if count as u64 == member.size => Ok(bytes),
+        Err(error) if error.kind() == io::ErrorKind::Unsupported => Err(ExamText::EntryCompression),
+        Ok(_) | Err(_) => Err(ExamText::EntryDamaged),
+    }
 }
 
 /// Corrects the Turkish letters of a name in code page 857, 850 or 1254, which the zip library has decoded as
