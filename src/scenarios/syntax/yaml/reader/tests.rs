@@ -128,6 +128,13 @@ fn core_tags_are_resolved() {
 }
 
 #[test]
+fn unquoted_redirection_in_a_flow_sequence_is_read_as_in_stored_answers() {
+    let (documents, output, _) = parse("command: [echo, a, >, b]\n");
+    assert_eq!(output, "");
+    assert_eq!(documents[0].root.at(&["command"]).unwrap().items().len(), 4);
+}
+
+#[test]
 fn tab_is_reported_on_its_own_line() {
     for (text, location) in [
         ("a:\n  - b: c\n\td: e\n", "a.yaml:3:1"),
