@@ -204,7 +204,7 @@ fn message_args(fact: &FactFields, lang: Lang) -> Vec<(&str, String)> {
 
 /// The process behind a Lease's holder identity, such as `scheduler-1` for `cp-1_6b0c…`. For other Leases than
 /// those of the control plane, this is the machine.
-fn lease_holder_name(fact: &FactFields, identity: &str) -> String {
+pub(crate) fn lease_holder_name(fact: &FactFields, identity: &str) -> String {
     let machine = identity.split('_').next().unwrap_or_default();
     let lease = fact.field("lease").or(fact.object.as_ref().map(|(_, key)| key.name.as_str()));
     match (lease, machine.strip_prefix("cp-")) {

@@ -16,7 +16,7 @@
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `written_data` | the names of the pods that wrote files |
-//! | `story` | a run as a chronological summary |
+//! | `story` | a run as a chronological summary, and as the stops of a lecture |
 //! | `explanation` | the diagnosis, the waits and the causal chain |
 //! | `failure_cause` | the most likely cause of a failed expectation |
 //! | `observed_values` | the observed values of a failed expectation |
@@ -33,6 +33,7 @@ use prova_images as images;
 use prova_kernel as kernel;
 use prova_node::runtime;
 use prova_observe as observe;
+use prova_raft as raft;
 use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_simulation_texts as simulation_texts;

@@ -1,6 +1,7 @@
 //! Reports etcd's elections: a lost quorum, the rounds without a winner, and the winner with its votes.
 
 use crate::LineSeverity;
+use crate::cluster::ElectionGroup;
 use crate::explanation::{Condition, is_transfer_term, lost_quorum, member_name};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::number_format::rounded_duration;
@@ -13,11 +14,18 @@ use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::observer_notes::{Note, RaftNote, RaftRole};
 
 use super::Story;
+use super::stops::{StopKind, StopView};
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
 
 /// Election rounds without a winner are reported after this long, even if the election is still going on.
 const MAX_SILENCE: Span = Span::mins(5);
+
+crate::simulation_texts::texts! {
+    enum QuorumText {
+        Label { tr: "çoğunluk yok", en: "no quorum" },
+    }
+}
 
 /// The etcd candidacies and election wins that have not been reported yet.
 #[derive(Debug, Default)]
@@ -56,6 +64,12 @@ impl Elections {
         self.0.first().map(|candidacy| candidacy.at)
     }
 
+    /// The lines of the winners so far, for an unfolded story, which tells the rounds from the election log.
+    pub(super) fn take_victories(&mut self, run: &Run, lang: Lang) -> Vec<StoryLine> {
+        let victories = self.0.drain(..).filter(|candidacy| candidacy.victory.is_some());
+        victories.map(|candidacy| candidacy.victory_line(run, lang)).collect()
+    }
+
     pub(super) fn close(
         &mut self,
         timeline: &mut Timeline,
@@ -90,12 +104,13 @@ impl Story {
 
         // The finding counts the members that work now, and more of them may have failed since.
         let mut faults = outage.reasons.iter().filter_map(|one| run.seen()?.facts.get(one.cause?));
-        let line = if faults.any(|fault| fault.at > at) {
+        let mut line = if faults.any(|fault| fault.at > at) {
             StoryLine::new(at, LineSeverity::Bad, StoryText::QuorumLost, &[])
         } else {
             StoryLine::sentence(at, (LineSeverity::Bad, outage.text))
         };
-        self.timeline.add(line);
+        line.stop.label = Some(QuorumText::Label.text(self.lang).to_owned());
+        self.timeline.add(line.as_stop(StopKind::Outcome, StopView::Election(ElectionGroup::Etcd)));
     }
 }
 
@@ -135,6 +150,7 @@ impl Candidacy {
             StoryText::Leaderless.fill(lang, &[("span", rounded_duration(lang, *length))])
         }));
         line.outcome = self.victory;
+        line.stop.without_answers = Some(NarrationMessage::Elected.fill(lang, &args));
         line
     }
 }

@@ -8,8 +8,8 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::observe::FactKind;
 use crate::runner::Run;
 use crate::shorten_messages::truncate_lines;
-use crate::simulation_texts::Key as _;
 use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, LocalizedText};
 use crate::wire::Note;
 
 use super::Story;
@@ -76,12 +76,8 @@ impl Story {
     }
 
     pub(super) fn entry(&mut self, run: &Run, mut line: StoryLine) -> StoryEntry {
-        let lang = self.lang;
-        let mut waits = line.outcome.into_iter().flat_map(|id| waits_before(run, id, lang));
-        if line.message == StoryText::Evicted.pair()
-            && waits.all(|wait| wait.kind != WaitKind::Toleration)
-        {
-            line.message = EvictionText::ByTaint.pair();
+        if let Some(id) = line.outcome.filter(|_| line.message == StoryText::Evicted.pair()) {
+            line.message = eviction_message(&line, &waits_before(run, id, self.lang));
         }
         let [from, to] = [line.from, line.to].map(|at| at.since(SimTime::ZERO));
         let text = truncate_lines(&line.text(self.lang));
@@ -102,33 +98,53 @@ impl Story {
         StoryEntry { time: format_range(self.lang, from, to), tone: line.tone, text, details }
     }
 
-    /// Describes the delays, such as timeouts and back-offs, that led up to the line's outcome. Delays that
-    /// an earlier line has shown are omitted, unless one of them took most of a rollout's time.
+    /// Describes the delays, such as timeouts and back-offs, that led up to the line's outcome.
     fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
         let lang = self.lang;
         // Show no delays if recorded events were discarded, as in a long run, because the causal chain is
         // then incomplete.
         let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
         let outcome = line.outcome.filter(|_| has_causes && !self.hides_causes);
-        let mut waits = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
-        let length = |wait: &Wait| wait.until.unwrap_or(line.from).since(wait.since);
-        waits.retain(|wait| {
-            wait.until.unwrap_or(line.from) >= line.waits_from
-                && (length(wait) >= MIN_WAIT || wait.kind == WaitKind::ElectionTimeout)
-        });
-        let longest = waits.iter().filter(|_| line.is_rollout).max_by_key(|wait| length(wait));
-        let longest = longest.cloned();
-        waits.retain(|wait| self.shown.waits.insert((wait.kind, wait.since.as_secs())));
-        waits.truncate(MAX_WAITS);
-        let shown = waits.iter().map(length).max();
-        if let Some(longest) =
-            longest.filter(|wait| shown.is_some_and(|shown| length(wait) > shown.saturating_mul(2)))
-        {
-            waits.truncate(MAX_WAITS - 1);
-            waits.push(longest);
-        }
-        waits.iter().rev().map(|wait| wait.sentence(lang)).collect()
+        let chain = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
+        let waits = select_waits(line, chain, &mut self.shown.waits);
+        waits.iter().map(|wait| wait.sentence(lang)).collect()
     }
+}
+
+/// A line's message, corrected if it tells of a toleration that the waits before its eviction do not have.
+pub(super) fn eviction_message(line: &StoryLine, waits: &[Wait]) -> LocalizedText {
+    let has_toleration = waits.iter().any(|wait| wait.kind == WaitKind::Toleration);
+    if line.message == StoryText::Evicted.pair() && !has_toleration {
+        return EvictionText::ByTaint.pair();
+    }
+    line.message
+}
+
+/// Selects the waits to tell below a line from those of its causal chain, and returns them oldest first. Waits
+/// that an earlier line has shown are omitted, unless one of them took most of a rollout's time.
+pub(super) fn select_waits(
+    line: &StoryLine,
+    mut waits: Vec<Wait>,
+    already_shown: &mut OrderedSet<(WaitKind, u64)>,
+) -> Vec<Wait> {
+    let length = |wait: &Wait| wait.until.unwrap_or(line.from).since(wait.since);
+    waits.retain(|wait| {
+        wait.until.unwrap_or(line.from) >= line.waits_from
+            && (length(wait) >= MIN_WAIT || wait.kind == WaitKind::ElectionTimeout)
+    });
+    let longest = waits.iter().filter(|_| line.is_rollout).max_by_key(|wait| length(wait));
+    let longest = longest.cloned();
+    waits.retain(|wait| already_shown.insert((wait.kind, wait.since.as_secs())));
+    waits.truncate(MAX_WAITS);
+    let shown = waits.iter().map(length).max();
+    if let Some(longest) =
+        longest.filter(|wait| shown.is_some_and(|shown| length(wait) > shown.saturating_mul(2)))
+    {
+        waits.truncate(MAX_WAITS - 1);
+        waits.push(longest);
+    }
+    waits.reverse();
+    waits
 }
 
 /// The subject to pass to `prova explain` for details about a line. The inner `None` is the cluster.

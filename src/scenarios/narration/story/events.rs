@@ -232,9 +232,9 @@ impl Story {
     fn on_eviction(&mut self, fact: StoryFact<'_>, workload: String) {
         let line = StoryLine::new(fact.at, LineSeverity::Warning, StoryText::Evicted, &[])
             .about("", Folding::Never);
-        let since = fact.at.saturating_sub(CONSEQUENCE_WINDOW);
+        let is_eviction = |earlier: &StoryLine| earlier.pattern == line.pattern;
         if let Some(earlier) =
-            self.timeline.latest(since, |earlier| earlier.pattern == line.pattern)
+            self.timeline.line_to_extend(fact.at, CONSEQUENCE_WINDOW, is_eviction)
         {
             // If the workload's replacement pods are also evicted, extend the line's time range.
             if earlier.members.contains_key(&workload) {

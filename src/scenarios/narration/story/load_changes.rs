@@ -14,6 +14,12 @@ use crate::{LineSeverity, number_format};
 
 use super::story_line::{StoryLine, list_names};
 
+/// How the request rate of one client changes.
+struct RateChange<'p> {
+    client: &'p str,
+    rates: String,
+}
+
 /// The changes of a load that the user has made.
 pub(super) fn performed_load_changes(run: &Run) -> Vec<(SimTime, &LoadChange)> {
     let changes = run.actions().iter().filter_map(|(at, entry)| {
@@ -39,7 +45,7 @@ pub(super) fn load_lines(
     lang: Lang,
 ) -> Vec<StoryLine> {
     let rate = |rate: u64| number_format::format_rate(lang, rate);
-    let mut changes: OrderedMap<(SimTime, SimTime, StoryText, String), Vec<String>> =
+    let mut changes: OrderedMap<(SimTime, SimTime, StoryText, String), Vec<RateChange>> =
         OrderedMap::new();
     let curves: Vec<_> =
         plan.traffic.iter().map(|client| client_curves(plan, performed, client)).collect();
@@ -59,7 +65,10 @@ pub(super) fn load_lines(
                 StoryText::LoadCycles,
                 number_format::approximate_duration(lang, period),
             );
-            changes.entry(key).or_default().push(format!("{name} {low}–{high}"));
+            changes
+                .entry(key)
+                .or_default()
+                .push(RateChange { client: name, rates: format!("{low}–{high}") });
         }
         let segments: Vec<_> = points.windows(2).filter(|pair| pair[0] != pair[1]).collect();
         let direction = |pair: &[(SimTime, u64)]| pair[1].1.cmp(&pair[0].1);
@@ -74,16 +83,24 @@ pub(super) fn load_lines(
             if before != after && !(is_start(trend[0]) && Some(to) <= first_request) {
                 let message =
                     if after > before { StoryText::LoadRises } else { StoryText::LoadFalls };
-                let text = format!("{name} {} → {}", rate(before), rate(after));
-                changes.entry((from, to, message, String::new())).or_default().push(text);
+                let change = RateChange {
+                    client: name,
+                    rates: format!("{} → {}", rate(before), rate(after)),
+                };
+                changes.entry((from, to, message, String::new())).or_default().push(change);
             }
         }
     }
     let line = |((from, to, message, span), clients): (
         &(SimTime, SimTime, StoryText, String),
-        &Vec<String>,
+        &Vec<RateChange<'_>>,
     )| {
-        let args = [("names", list_names(lang, clients)), ("span", span.clone())];
+        let rates = clients.iter().map(|change| format!("{} {}", change.client, change.rates));
+        let args = [
+            ("names", list_names(lang, rates)),
+            ("clients", list_names(lang, clients.iter().map(|change| change.client))),
+            ("span", span.clone()),
+        ];
         let mut line = StoryLine::new(*from, LineSeverity::Act, *message, &args);
         let steps = plan
             .steps

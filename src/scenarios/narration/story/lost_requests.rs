@@ -1,5 +1,6 @@
 //! Reports each period in which a Service loses requests.
 
+use crate::api::{Kind, ObjectKey};
 use crate::fact_sentence::describe_lost_request;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::simulation_texts::narration::NarrationMessage;
@@ -8,6 +9,7 @@ use crate::simulation_texts::{Key as _, Lang};
 use crate::{LineSeverity, number_format};
 
 use super::StoryFact;
+use super::stops::unfolding::StopText;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
 
@@ -33,16 +35,28 @@ struct LossPeriod {
     last: SimTime,
     count: u64,
     reasons: Vec<String>,
+    service: Option<(Kind, ObjectKey)>,
     /// Whether the start of the period has already been reported on a separate line.
     is_announced: bool,
 }
 
 impl RequestLosses {
-    pub(super) fn record(&mut self, fact: StoryFact<'_>, lang: Lang) {
-        let begin = || LossPeriod { from: fact.at, ..LossPeriod::default() };
+    pub(super) fn record(&mut self, fact: StoryFact<'_>, timeline: &mut Timeline, lang: Lang) {
+        let begin = || LossPeriod {
+            from: fact.at,
+            service: fact.fields.object.clone(),
+            ..LossPeriod::default()
+        };
         let period = self.0.entry(fact.name().to_owned()).or_insert_with(begin);
         (period.last, period.count) = (fact.at, period.count + 1);
         let reason = describe_lost_request(fact.fields, lang);
+        if period.count == 1 && timeline.reading.is_some() {
+            let args = [("service", fact.name().to_owned()), ("why", reason.clone())];
+            let mut line =
+                StoryLine::new(fact.at, LineSeverity::Bad, NarrationMessage::RequestsLost, &args);
+            line.object.clone_from(&period.service);
+            timeline.add(line);
+        }
         if !period.reasons.contains(&reason) {
             period.reasons.push(reason);
         }
@@ -67,6 +81,12 @@ impl RequestLosses {
             let has_recovered = idle > period.recovery_time();
             let is_over = is_end
                 || has_recovered && (idle > RECURRENCE_WINDOW || timeline.last_step > period.last);
+            if timeline.reading.is_some() {
+                if is_over && has_recovered {
+                    timeline.add(period.recovery_line(service, lang));
+                }
+                return !is_over;
+            }
             if !is_over && (period.is_announced || period.last.since(period.from) < MAX_SILENCE) {
                 return true;
             }
@@ -112,6 +132,19 @@ impl RequestLosses {
 }
 
 impl LossPeriod {
+    /// The stop at which the losses are seen to be over.
+    fn recovery_line(&self, service: &str, lang: Lang) -> StoryLine {
+        let args = [
+            ("service", service.to_owned()),
+            ("lost", number_format::format_count(lang, self.count)),
+            ("from", number_format::rounded_duration(lang, self.from.since(SimTime::ZERO))),
+        ];
+        let at = self.last + self.recovery_time();
+        let mut line = StoryLine::new(at, LineSeverity::Good, StopText::LossesEnded, &args);
+        line.object.clone_from(&self.service);
+        line
+    }
+
     /// Returns how long no request must be lost before the Service is considered recovered. This is a
     /// multiple of the average interval between losses, and at least `MIN_RECOVERY_TIME`.
     fn recovery_time(&self) -> Span {

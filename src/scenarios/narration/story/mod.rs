@@ -6,6 +6,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `entries` | finished lines with their waits, for a front end |
+//! | `stops` | the story, unfolded into the stops of a lecture |
 //! | `aftermath` | the lines that follow the user's latest action |
 //! | `timeline` `story_line` `times` | ordering and merging of lines; one summary line; rounded times |
 //! | `start_up` | the start of a run |
@@ -34,6 +35,7 @@ mod nodes;
 mod pods;
 mod scaling_series;
 mod start_up;
+pub mod stops;
 mod story_line;
 mod timeline;
 mod times;
@@ -50,7 +52,6 @@ use crate::scenario::default_scenario::trial_of;
 use crate::scenario::steps::Action;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::ComponentMessage;
-use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::recorded_command::{CommandTool, RecordedCommand};
 use crate::wire::{FaultKind, Note};
@@ -81,6 +82,9 @@ const TICK: Span = Span::secs(1);
 const BOOT_END: SimTime = SimTime::from_secs(5);
 /// The maximum delay after which a change is still treated as an expected consequence of an earlier change.
 const CONSEQUENCE_WINDOW: Span = Span::secs(5);
+
+/// Requests to a program that follow each other this closely are a loop, of which only the first has a stop.
+const LOOP_GAP: Span = Span::secs(2);
 
 /// One aspect of a fact (recorded simulation event). For example, one pod status update can contain both a
 /// restart and a readiness change, and each is handled separately.
@@ -141,6 +145,8 @@ pub struct Story {
     taints: OrderedSet<(String, String)>,
     last_pod_change: SimTime,
     last_command: (SimTime, String),
+    /// When the user last sent a request to a program in the cluster.
+    last_network_request: Option<SimTime>,
     elections: Elections,
     /// Whether etcd had no quorum when the lines were last taken.
     lacks_quorum: bool,
@@ -184,6 +190,7 @@ impl Story {
             taints: OrderedSet::new(),
             last_pod_change: SimTime::ZERO,
             last_command: (SimTime::ZERO, String::new()),
+            last_network_request: None,
             elections: Elections::default(),
             lacks_quorum: false,
             quorum_checked_at: SimTime::ZERO,
@@ -240,6 +247,10 @@ impl Story {
         match fact.fields.what {
             "kubectl" => self.on_command(fact),
             "fault" => match &fact.fields.fault {
+                Some((FaultKind::LoadChange, _)) if self.is_unfolded() => {
+                    self.timeline.last_step = fact.at;
+                    self.unfold_load_step(fact, lang);
+                }
                 Some((FaultKind::LoadChange, _)) | None => self.timeline.last_step = fact.at,
                 Some((_, target)) => self.add_step(fact, &describe_target(target, lang)),
             },
@@ -253,7 +264,7 @@ impl Story {
             "lease.leader" if fact.at > BOOT_END => self.add_own_line(fact, ""),
             "endpoints.ready" => self.on_endpoints(fact),
 
-            "request.lost" => self.losses.record(fact, lang),
+            "request.lost" => self.losses.record(fact, &mut self.timeline, lang),
             "event" => self.on_event(fact),
             _ if matches!(fact.fields.object, Some((Kind::Pod, _))) => self.on_pod_fact(fact, pod),
             "object.created" => self.on_job_created(fact),
@@ -268,27 +279,35 @@ impl Story {
     fn on_command(&mut self, fact: StoryFact<'_>) {
         let command = fact.field("command");
         let is_finished = fact.fields.field("answer").or(fact.fields.field("error")).is_some();
+        let is_request =
+            fact.command().is_some_and(|command| command.tool == CommandTool::NetworkRequest);
         if !is_finished {
+            let previous =
+                std::mem::replace(&mut self.last_network_request, is_request.then_some(fact.at));
+            let is_loop = is_request && previous.is_some_and(|at| fact.at.since(at) <= LOOP_GAP);
             let (at, last) = std::mem::replace(&mut self.last_command, (fact.at, command.into()));
             // One typed command can send several requests.
             let request = fact.command().filter(|command| command.typed.is_some());
             let is_repeat = last == command
                 && request.is_some_and(|sent| sent.continues_after(fact.at.since(at)));
+            let is_repeat = is_repeat || is_loop && self.is_unfolded();
             if !is_repeat && !self.start_up.on_command(fact, self.lang) {
                 self.add_step(fact, "");
             }
             return;
         }
         self.start_up.on_answer(fact);
-        let mut line = fact.line(self.lang);
-        if let Some(error) = fact.fields.field("error").filter(|_| self.last_command.1 == command) {
-            // The command is not repeated here, because the previous line names it.
-            let error = crate::shorten_messages::fold_similar_lines(error, self.lang);
-            // kubectl's errors are not translated, except for the error that Prova itself generates.
-            let unreachable = ComponentMessage::NoServer.pair();
-            let error = error.replace(unreachable.en, ComponentMessage::NoServer.text(self.lang));
-            line =
-                StoryLine::new(fact.at, LineSeverity::Bad, VerdictText::Refused, &[("why", error)]);
+        // kubectl's errors are not translated, except for the error that Prova itself generates.
+        let mut fields = fact.fields.clone();
+        for (_, error) in fields.fields.iter_mut().filter(|(name, _)| *name == "error") {
+            let unreachable = ComponentMessage::NoServer;
+            *error = error.replace(unreachable.pair().en, unreachable.text(self.lang));
+        }
+        let mut line = StoryFact { fields: &fields, ..fact }.line(self.lang);
+        if is_request && self.is_unfolded() {
+            // The requests of a loop may differ in their addresses.
+            line = line.about("", Folding::Alike);
+            line.pattern = fact.field("error").to_owned();
         }
         // Omit kubectl's output on success, but show etcdctl's output, because it is the purpose of the step.
         let is_etcdctl = fact.command().is_some_and(|command| command.tool == CommandTool::Etcdctl);
@@ -334,11 +353,15 @@ impl Story {
         self.losses.close(&mut self.timeline, (now, is_end), self.lang);
     }
 
+    fn forget_deleted_pods(&mut self, now: SimTime) {
+        self.pods.retain(|_, pod| pod.deleted_at.is_none_or(|at| now.since(at) < START_UP_LIMIT));
+    }
+
     /// Returns the lines that can no longer change.
     fn take_finished(&mut self, run: &Run, is_end: bool) -> Vec<StoryLine> {
         let (now, lang) = (run.now(), self.lang);
         self.tick(now, is_end);
-        self.pods.retain(|_, pod| pod.deleted_at.is_none_or(|at| now.since(at) < START_UP_LIMIT));
+        self.forget_deleted_pods(now);
         self.series.close(&mut self.timeline, (run, is_end), lang);
         self.check_quorum(run);
         self.elections.close(&mut self.timeline, (run, is_end), lang);

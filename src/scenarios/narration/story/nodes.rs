@@ -29,7 +29,7 @@ impl Story {
     ) -> Option<&mut StoryLine> {
         let window = if is_well { RECOVERY_WINDOW } else { CONSEQUENCE_WINDOW };
         let tone = if is_well { LineSeverity::Good } else { LineSeverity::Bad };
-        self.timeline.latest(at.saturating_sub(window), |line| {
+        self.timeline.line_to_extend(at, window, |line| {
             line.tone == tone && matches!(line.object, Some((Kind::Node, _))) && line.concerns(node)
         })
     }
@@ -69,6 +69,10 @@ impl Story {
         if !is_news || condition == Some("unschedulable:NoSchedule") || self.follows_command(fact) {
             return;
         }
+        // A recovered node loses its taints as a matter of course, so that gets no stop.
+        if self.is_unfolded() && condition.is_some() && !is_added {
+            return;
+        }
         match (condition, self.node_line(fact.name(), fact.at, !is_added)) {
             (Some(taint), Some(line)) => {
                 if is_added {
@@ -93,7 +97,9 @@ impl Story {
             line.pattern.starts_with(NarrationMessage::PodsUnready.text(Lang::En))
                 || line.effects.iter().any(|(effect, _)| *effect == StoryText::ItsPodsUnready)
         };
-        if let Some(line) = self.timeline.latest(since, is_cause).filter(|_| is_loss) {
+        if is_loss
+            && let Some(line) = self.timeline.line_to_extend(fact.at, Span::secs(1), is_cause)
+        {
             let change = line
                 .endpoints
                 .entry(service.to_owned())

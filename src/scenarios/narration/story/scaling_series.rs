@@ -14,6 +14,8 @@ use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::Story;
+use super::stops::unfolding::StopText;
+use super::stops::{StopKind, StopView};
 use super::story_line::{Folding, StoryLine};
 use super::timeline::Timeline;
 use super::times::format_range;
@@ -42,6 +44,8 @@ struct Series {
     start_times: Vec<Span>,
     /// Whether some pods were created late or never, so that `start_times` is not the whole wait.
     has_late_pods: bool,
+    /// Whether the series is told by a stop for each decision.
+    is_unfolded: bool,
 }
 
 /// The status update that records a rescale.
@@ -76,6 +80,7 @@ impl Story {
         let decision = decision_in_status(observation, &change.key, fact, at);
         let rescale = Rescale { fact, at, decision };
         let (from, to) = (status.current_replicas, status.desired_replicas);
+        let is_unfolded = self.is_unfolded();
         let latest = self.series.0.iter_mut().rfind(|series| series.workload == workload);
         match latest
             .filter(|series| series.sizes.last() == Some(&from) && series.grows() == (to > from))
@@ -92,7 +97,13 @@ impl Story {
                 last: rescale,
                 start_times: Vec::new(),
                 has_late_pods: false,
+                is_unfolded,
             }),
+        }
+        if is_unfolded
+            && let Some(series) = self.series.0.iter().rfind(|series| series.last.fact == fact)
+        {
+            self.timeline.add(series.last_decision_line());
         }
     }
 }
@@ -103,14 +114,23 @@ impl ScalingSeries {
     }
 
     /// Adds the startup times of new pods to the workload's series of scaling decisions. Returns `false` if
-    /// that series has already been reported.
+    /// they need a line of their own, because that series has already been reported, or because the stops show
+    /// what became of its first new pods.
     pub(super) fn on_pods_ready(
         &mut self,
         workload: &str,
         start_times: impl Iterator<Item = Span>,
     ) -> bool {
         let series = self.0.iter_mut().rfind(|series| series.workload == workload);
-        series.map(|series| series.start_times.extend(start_times)).is_some()
+        let Some(series) = series else { return false };
+        let needs_stop = series.is_unfolded && series.grows() && series.start_times.is_empty();
+        series.start_times.extend(start_times);
+        !needs_stop
+    }
+
+    /// Ends the series of an unfolded story that no decision can continue.
+    pub(super) fn forget_finished(&mut self, now: SimTime) {
+        self.0.retain(|series| now.since(series.last.at) <= MAX_PAUSE);
     }
 
     /// Records that the pods of the workload's latest series were not created when the autoscaler asked for them.
@@ -141,6 +161,27 @@ impl ScalingSeries {
 impl Series {
     fn grows(&self) -> bool {
         self.sizes.last() > self.sizes.first()
+    }
+
+    /// The stop of the latest decision. Its chart shows the calculation.
+    fn last_decision_line(&self) -> StoryLine {
+        let [from, to] = self.sizes.last_chunk().copied().unwrap_or_default();
+        let (tone, message) = if to > from {
+            (LineSeverity::Good, StopText::ScalesUp)
+        } else {
+            (LineSeverity::Neutral, StopText::ScalesDown)
+        };
+        let args = [
+            ("subject", self.workload.clone()),
+            ("from", from.to_string()),
+            ("to", to.to_string()),
+        ];
+        let mut line = StoryLine::new(self.last.at, tone, message, &args);
+        line.outcome = Some(self.last.fact);
+        if self.first.fact == self.last.fact {
+            line.stop.label = Some(format!("{} {from} → {to}", self.workload));
+        }
+        line.as_stop(StopKind::Decision, StopView::Chart(Some(self.scaler.metadata.key())))
     }
 
     fn line(&self, lang: Lang) -> StoryLine {

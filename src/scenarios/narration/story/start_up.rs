@@ -9,6 +9,7 @@ use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::recorded_command::CommandVerb;
 
+use super::stops::unfolding::unfold_start_up;
 use super::story_line::{StoryLine, list_names};
 use super::workloads::QUIET_TIME;
 use super::{Story, StoryFact};
@@ -21,6 +22,8 @@ pub(super) struct StartUp {
     /// The time of the first `kubectl apply` and the time of the latest startup progress. `None` if no
     /// startup is in progress.
     period: Option<(SimTime, SimTime)>,
+    /// When the last of the initial `kubectl apply` commands was answered.
+    applied_at: SimTime,
     objects: usize,
     /// The number of initial `kubectl apply` commands that have not begun yet.
     applies_left: usize,
@@ -78,6 +81,7 @@ impl StartUp {
             return;
         };
         self.extend(fact.at);
+        self.applied_at = fact.at;
         if fact.fields.field("error").is_some() {
             self.failed_command = Some(sentence);
         }
@@ -111,7 +115,10 @@ impl Story {
         if !is_over && !is_end && now.since(from) < MAX_LENGTH {
             return;
         }
-        let unready = [std::mem::take(&mut start_up.late), self.workloads.end_start_up()].concat();
+        let stalled = self.workloads.end_start_up();
+        // The counts of a workload that is not ready are those of this moment.
+        let counted_at = if stalled.is_empty() { to } else { now };
+        let unready = [std::mem::take(&mut start_up.late), stalled].concat();
         let command = start_up
             .failed_command
             .take()
@@ -133,7 +140,16 @@ impl Story {
                     .then(|| label.fill(lang, &[("names", list_names(lang, names))])),
             );
         }
-        *start_up = StartUp::default();
-        self.timeline.add(line);
+        let applied_at = std::mem::take(start_up).applied_at;
+        if !self.is_unfolded() {
+            self.timeline.add(line);
+            return;
+        }
+        line.to = counted_at;
+        let is_interrupted = !unready.is_empty()
+            || self.timeline.lines().any(|step| step.is_step && step.from <= to);
+        for line in unfold_start_up(line, applied_at, is_interrupted) {
+            self.timeline.add(line);
+        }
     }
 }

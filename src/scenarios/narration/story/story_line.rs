@@ -9,6 +9,7 @@ use crate::simulation_texts::{Key, Lang, LocalizedText};
 use crate::{LineSeverity, number_format};
 
 use super::CONSEQUENCE_WINDOW;
+use super::stops::unfolding::StopData;
 
 const MAX_LISTED_NAMES: usize = 6;
 
@@ -81,6 +82,7 @@ pub(super) struct StoryLine {
     pub(super) is_step: bool,
     /// The object to suggest as the argument of `prova explain`.
     pub(super) object: Option<(Kind, ObjectKey)>,
+    pub(super) stop: StopData,
 }
 
 impl StoryLine {
@@ -113,6 +115,7 @@ impl StoryLine {
             is_rollout: false,
             is_step: false,
             object: None,
+            stop: StopData::default(),
         }
     }
 
@@ -149,14 +152,31 @@ impl StoryLine {
             || self.others.iter().any(|other| other == subject)
     }
 
-    pub(super) fn text(&self, lang: Lang) -> String {
+    fn fill_message(&self, lang: Lang) -> String {
         let mut args = self.args.clone();
         args.extend([
             ("count", self.members.len().to_string()),
             ("names", list_names(lang, self.members.keys())),
             ("nodes", list_nodes(lang, self.members.values().map(|(node, _)| node))),
         ]);
-        let mut text = self.message.fill(lang, &args);
+        self.message.fill(lang, &args)
+    }
+
+    /// The change and its subjects, without its consequences.
+    pub(super) fn main_clause(&self, lang: Lang) -> String {
+        let text = self.fill_message(lang);
+        let names = list_names(lang, &self.others);
+        if names.is_empty() {
+            text
+        } else if text.ends_with(&self.subject) {
+            format!("{text}, {names}")
+        } else {
+            format!("{text}; {}", StoryText::Likewise.fill(lang, &[("names", names)]))
+        }
+    }
+
+    pub(super) fn text(&self, lang: Lang) -> String {
+        let mut text = self.fill_message(lang);
         let mut clauses = self.clauses.clone();
         let others = list_names(lang, &self.others);
         if !others.is_empty() && text.ends_with(&self.subject) {

@@ -4,7 +4,10 @@ use std::collections::VecDeque;
 
 use crate::LineSeverity;
 use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::observe::FactId;
+use crate::simulation_texts::Lang;
 
+use super::stops::unfolding::{BURST, Reading};
 use super::story_line::{Folding, StoryLine, Withdrawal};
 
 /// The time allowed for a startup. A startup that makes no progress for this long is reported.
@@ -35,6 +38,8 @@ pub(super) struct Timeline {
     pub(super) last_step: SimTime,
     /// How often each outcome has been added since the latest step.
     outcomes: OrderedMap<String, usize>,
+    /// Set if the story is unfolded into stops.
+    pub(super) reading: Option<Reading>,
 }
 
 impl Timeline {
@@ -59,7 +64,13 @@ impl Timeline {
                 line.folding = Folding::Alike;
             }
         }
-        let Some(earlier) = self.find_fold_target(&line).map(|index| &mut self.lines[index]) else {
+        let mut target = self.find_fold_target(&line);
+        if let Some(reading) = &mut self.reading {
+            (line.stop.known_at, line.stop.fact) = (reading.now, reading.fact);
+            reading.has_changes = true;
+            target = target.filter(|index| prepare_unfolded_merge(&mut self.lines[*index], &line));
+        }
+        let Some(earlier) = target.map(|index| &mut self.lines[index]) else {
             let index = self.lines.partition_point(|other| other.from <= line.from);
             self.lines.insert(index, line);
             return true;
@@ -123,6 +134,50 @@ impl Timeline {
             .max_by_key(|line| line.to)
     }
 
+    /// Like [`Timeline::latest`], for a consequence at `at` that the caller adds to the line. An unfolded line takes
+    /// it only within its first second.
+    pub(super) fn line_to_extend(
+        &mut self,
+        at: SimTime,
+        window: Span,
+        matches: impl Fn(&StoryLine) -> bool,
+    ) -> Option<&mut StoryLine> {
+        let since = at.saturating_sub(window);
+        let Some(reading) = &mut self.reading else { return self.latest(since, matches) };
+        reading.has_changes = true;
+        let line = self.latest(since, |line| at.since(line.from) <= BURST && matches(line))?;
+        line.stop.shown_at = at;
+        Some(line)
+    }
+
+    /// The lines that have not been taken yet.
+    pub(super) fn lines(&self) -> impl Iterator<Item = &StoryLine> {
+        self.lines.iter()
+    }
+
+    /// Sets the time and the fact that the lines of an unfolded story are added for.
+    pub(super) fn read_at(&mut self, now: SimTime, fact: Option<FactId>) {
+        self.reading = self.reading.map(|reading| Reading { now, fact, ..reading });
+    }
+
+    /// Records the main clause of each unfolded line that the latest fact has changed.
+    pub(super) fn record_main_clauses(&mut self, lang: Lang) {
+        let Some(reading) = self.reading.as_mut().filter(|reading| reading.has_changes) else {
+            return;
+        };
+        reading.has_changes = false;
+        let now = reading.now;
+        let recent = self.lines.iter_mut().rev().take_while(|line| now.since(line.from) <= BURST);
+        for line in recent.filter(|line| line.shown_at() == now) {
+            let clause = line.main_clause(lang);
+            let clauses = &mut line.stop.main_clauses;
+            clauses.pop_if(|(since, _)| *since == now);
+            if clauses.last().is_none_or(|(_, last)| *last != clause) {
+                clauses.push((now, clause));
+            }
+        }
+    }
+
     /// Drops the startup warnings about an object that became ready within `START_UP_LIMIT` of the warning.
     pub(super) fn withdraw(&mut self, subject: &str, member: &str, now: SimTime) {
         self.lines.retain_mut(|line| {
@@ -172,10 +227,23 @@ impl Timeline {
     }
 }
 
+/// Returns whether `line` may be merged into an unfolded line. After the first second only a repeat may, and the
+/// stop goes on telling what it told before.
+fn prepare_unfolded_merge(earlier: &mut StoryLine, line: &StoryLine) -> bool {
+    if earlier.is_burst_with(line) {
+        earlier.stop.shown_at = earlier.stop.shown_at.max(line.from);
+        return true;
+    }
+    let is_repeat = !line.is_step && earlier.concerns(&line.subject);
+    if is_repeat && earlier.stop.opening.is_none() {
+        earlier.stop.opening = Some(Box::new(earlier.clone()));
+    }
+    is_repeat
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::simulation_texts::Lang;
 
     fn line(secs: u64, subject: &str, folding: Folding) -> StoryLine {
         let sentence = (LineSeverity::Warning, format!("{subject} fails"));
