@@ -42,6 +42,7 @@ fn picture_of(run: &Run) -> ElectionPicture {
         run,
         seen,
         known: seen,
+        stops: &[],
         lang: Lang::En,
         ascii: false,
         tier: SizeTier::Normal,

@@ -30,6 +30,7 @@ mod kubectl;
 mod kubectl_steps;
 mod large_clusters;
 mod large_screens;
+mod lecture;
 mod lesson_content;
 mod lesson_pages;
 mod lessons;

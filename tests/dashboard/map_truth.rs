@@ -30,6 +30,7 @@ fn headline(run: &Run, hides_answers: bool) -> Option<(String, String)> {
         run,
         seen,
         known: seen,
+        stops: &[],
         lang: Lang::En,
         ascii: false,
         tier: SizeTier::Wide,

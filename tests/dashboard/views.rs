@@ -36,6 +36,7 @@ fn with_context<R>(
         run,
         seen,
         known: seen,
+        stops: &[],
         lang: choice.lang,
         ascii: false,
         tier: SizeTier::Normal,

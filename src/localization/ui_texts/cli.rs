@@ -65,6 +65,7 @@ crate::texts! {
         Ascii { tr: "yalnızca ASCII karakterleri kullanır", en: "Use only ASCII characters" },
         Mouse { tr: "fare desteği: acik ya da kapali", en: "Mouse support: on or off" },
         Lesson { tr: "koşunun yanında gösterilecek bölüm, not dosyası ya da not klasörü; ek-notlar, ders notları ekini açar", en: "Chapter, notes file or folder of notes to show beside the run; ek-notlar opens the appendix on the notes" },
+        Projector { tr: "koşuyu ders gibi sunar: ok tuşları duraktan durağa götürür", en: "Present the run as a lecture: the arrow keys go from stop to stop" },
         Frame {
             tr: "Gösterge panelinin tek bir karesini metin, ANSI, SVG ya da düz cümleler olarak verir",
             en: "Render one screen of the dashboard as text, ANSI, SVG or plain sentences",
@@ -73,7 +74,7 @@ crate::texts! {
         FrameSize { tr: "boyut; öntanımlı: 80x24", en: "Columns and rows; default: 80x24" },
         FrameView { tr: "görünümün numarası ya da adı (raft, messages)", en: "View, by number or name (raft, messages)" },
         FrameKeys { tr: "önce basılacak tuşlar: \"5 f\"", en: "Keys to press first: \"5 f\"" },
-        FrameForm { tr: "biçim: text, ansi, svg, plain ya da animation (her tuştan sonra bir kare)", en: "Output format: text, ansi, svg, plain, or animation (an SVG with a screen after each key)" },
+        FrameForm { tr: "biçim: text, ansi, svg, plain, animation (her tuştan sonra bir kare) ya da slides (dersin slaytları, tek HTML dosyası)", en: "Output format: text, ansi, svg, plain, animation (an SVG with a screen after each key), or slides (the lecture as one HTML file)" },
         New {
             tr: "Şablondan, son oturumdan ya da bir küme dökümünden senaryo dosyası oluşturur",
             en: "Create a scenario from a template, the last session or a cluster dump",

@@ -150,6 +150,7 @@ impl Player {
             run,
             seen: observation,
             known: observation,
+            stops: &[],
             lang,
             ascii: false,
             tier: SizeTier::Wide,

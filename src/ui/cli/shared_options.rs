@@ -56,13 +56,14 @@ pub(super) fn input_args(lang: Lang) -> impl Iterator<Item = Arg> {
 }
 
 /// The options for the dashboard's start time, lesson and appearance.
-pub(super) fn display_args(lang: Lang) -> [Arg; 4] {
+pub(super) fn display_args(lang: Lang) -> [Arg; 5] {
     let [theme, ascii] = theme_args(lang);
     [
         option(lang, ("at", "an"), "55s", HelpText::FrameAt),
         theme,
         ascii,
         option(lang, ("lesson", "ders"), "BÖLÜM", HelpText::Lesson),
+        flag(lang, "projector", Some("sunum"), HelpText::Projector),
     ]
 }
 

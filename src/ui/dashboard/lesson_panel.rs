@@ -158,7 +158,7 @@ impl<'r> LessonPanel<'r> {
     }
 
     /// The index of the latest passage whose time the cursor has reached.
-    fn latest_passage(&self) -> Option<usize> {
+    pub(crate) fn latest_passage(&self) -> Option<usize> {
         let passages = self.lesson.passages.iter().enumerate();
         let reached = passages.filter_map(|(index, passage)| {
             let at =

@@ -130,7 +130,10 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     };
     let headline = [&screen.headline.says, &screen.headline.more];
     let headline = headline.map(|text| collapse_whitespace(text)).into_iter().filter(is_missing);
-    let headline: Vec<ScreenSentence> = headline.map(plain).collect();
+    let waits = screen.caption.iter().flat_map(|caption| caption.waits.iter().cloned());
+    let notes =
+        screen.notes.iter().map(|note| DashboardText::SpokenNote.fill(lang, &[("note", note)]));
+    let headline: Vec<ScreenSentence> = headline.chain(waits).chain(notes).map(plain).collect();
     lines.splice(headline_position..headline_position, headline);
     let notes = crate::dashboard::cells::guiding_sentences(screen).unwrap_or_default();
     lines.extend(notes.iter().map(|sentence| plain(sentence.letters())));

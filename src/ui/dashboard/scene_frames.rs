@@ -84,6 +84,7 @@ fn items_at_cursor(run: &Run, view: Option<&str>, lang: Lang) -> Vec<String> {
         run,
         seen,
         known: seen,
+        stops: &[],
         lang,
         ascii: false,
         tier: SizeTier::Normal,

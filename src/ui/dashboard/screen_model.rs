@@ -8,8 +8,8 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
+use crate::narration::story::stops::StopLabel;
 use crate::observe::ResponseCounts;
-use crate::runner::MarkKind;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -47,6 +47,10 @@ pub struct Screen {
     pub top: Text,
     /// A plain-language summary of the screen.
     pub headline: Headline,
+    /// The projector's caption, which shows the headline above a picture in full.
+    pub caption: Option<Caption>,
+    /// What the scenario's author wrote for this moment.
+    pub notes: Vec<String>,
     /// The scenario's title, plus the branch and speed where relevant.
     pub title: Text,
     /// The animation state of the picture.
@@ -71,6 +75,17 @@ pub struct Screen {
     pub console: Option<Console>,
     /// The current lesson step, if the guided path is active.
     pub lesson: Option<super::lesson_card::LessonCard>,
+}
+
+/// What the projector adds to the headline. It is empty between two stops.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Caption {
+    /// The stop's position in the lecture, from 1.
+    pub number: Option<usize>,
+    /// The number of stops, once the whole run has been simulated.
+    pub total: Option<usize>,
+    /// The sentences of the stop's waits.
+    pub waits: Vec<String>,
 }
 
 /// The kubectl prompt.
@@ -191,7 +206,7 @@ pub struct TimelineStrip {
     /// The end time of the run.
     pub end: SimTime,
     /// The marks in time order.
-    pub marks: Vec<TimelineMark>,
+    pub marks: Vec<StopLabel>,
 }
 
 impl TimelineStrip {
@@ -216,17 +231,6 @@ pub(crate) fn floor_to_tenth(at: SimTime) -> SimTime {
 pub(crate) fn format_tenths_clock(lang: Lang, at: SimTime) -> String {
     let seconds = format!("{}.{}", at.as_secs(), at.as_nanos() / 100_000_000 % 10);
     format!("{} s", crate::ui_texts::localize_decimal(lang, &seconds))
-}
-
-/// A mark on the timeline.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TimelineMark {
-    /// The time of the mark.
-    pub at: SimTime,
-    /// Whether this is a step, a bookmark or a user action.
-    pub kind: MarkKind,
-    /// The label of the mark.
-    pub name: String,
 }
 
 /// An entry of the key bar.

@@ -2,6 +2,7 @@
 
 use crate::api::{Kind, ObjectKey, Resource as _, Service};
 use crate::narration::explanation::{Explanation, Subject, explain, explain_without_answers};
+use crate::narration::story::stops::Stop;
 use crate::observe::{Fact, FactKind, Observation};
 use crate::runner::Run;
 use crate::ui_texts::{Lang, fold_case_and_diacritics};
@@ -18,6 +19,8 @@ pub struct ViewContext<'a> {
     pub seen: &'a Observation,
     /// The observation up to the furthest simulated time, for views that look ahead, such as the timeline.
     pub known: &'a Observation,
+    /// The stops of the run, which may reach beyond the cursor. A figure has no log, and so needs none.
+    pub stops: &'a [Stop],
     /// The language of the user interface.
     pub lang: Lang,
     /// Whether to use ASCII characters only.

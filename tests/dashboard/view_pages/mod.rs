@@ -356,6 +356,7 @@ fn views_show_a_notice_when_details_were_not_recorded() {
             run: &run,
             seen: &brief,
             known: &brief,
+            stops: &[],
             lang,
             ascii: false,
             tier: SizeTier::Normal,

@@ -63,6 +63,7 @@ pub(crate) fn render_page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
         run,
         seen,
         known: seen,
+        stops: &[],
         lang: choice.lang,
         ascii: choice.ascii,
         tier: choice.tier,

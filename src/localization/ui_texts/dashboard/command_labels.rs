@@ -64,7 +64,7 @@ commands! {
     SEEDS { "tohum şeridi" "Bir sorunun yanıtını 20 tohumda gösterir", "seed strip" "The answer to one question over 20 seeds" },
     SAVE { "kaydet" "Oturumu, yaptıklarınızla birlikte senaryo olarak kaydeder", "save" "Writes the session with what you did as a scenario" },
     THEME { "tema" "Sonraki tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", "theme" "The next theme: dark, light, high contrast, colour-blind, 16 colours, monochrome" },
-    PROJECTOR { "sunum" "Projeksiyon için: tek bölme, iri durum yazıları, yalnızca ok tuşları", "projector" "For a projector: one panel, large status text, arrows only" },
+    PROJECTOR { "sunum" "Koşuyu ders gibi sunar: ok tuşları duraktan durağa götürür", "projector" "Presents the run as a lecture: the arrow keys go from stop to stop" },
     MOTION { "hareket" "Haritadaki hareketi açar ya da kapatır", "motion" "Turns the animation of the map on or off" },
     ASCII { "ascii" "Simgeleri ASCII ile gösterir", "ascii" "Writes signs in ASCII" },
     LANGUAGE { "English" "Ekranı İngilizceye çevirir", "Türkçe" "Turns the screen to Turkish" },
@@ -121,6 +121,8 @@ pub const EXERCISES_BAR: LocalizedText = localized("alıştırmalar", "exercises
 pub const EDIT_BAR: LocalizedText = localized("düzenle", "edit");
 /// The key bar label for answering a question.
 pub const ANSWER_BAR: LocalizedText = localized("yanıtla", "answer");
+/// The key bar label for the previous and the next stop of a lecture.
+pub const STOP_BAR: LocalizedText = localized("durak", "stop");
 /// The key bar label for leaving projector mode.
 pub const PROJECTOR_BAR: LocalizedText = localized("bitir", "end");
 /// The key bar label for the next exercise.

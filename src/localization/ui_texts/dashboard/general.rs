@@ -4,7 +4,9 @@ crate::texts! {
     /// General dashboard messages.
     pub enum DashboardText {
         UnknownKey { tr: "Bu tuşun bir görevi yok; {key_help} bütün tuşları gösterir.", en: "This key does nothing; {key_help} shows all keys." },
-        ProjectorOn { tr: "Sunum: ← → olaydan olaya, ↑ neden, ↓ geri, boşluk oynatır.", en: "Projector: ← → from event to event, ↑ why, ↓ back, space plays." },
+        ProjectorOn { tr: "Sunum: → sonraki durak, ← önceki durak, ↑ neden, ↓ geri.", en: "Projector: → next stop, ← previous stop, ↑ why, ↓ back." },
+        AfterLastStop { tr: "Başka durak yok; koşu burada bitiyor.", en: "There is no further stop; the run ends here." },
+        SpokenNote { tr: "Not: {note}", en: "Note: {note}" },
         ProjectorOff { tr: "Sunum bitti.", en: "The projector is off." },
         ThemeIs { tr: "tema: {name}", en: "theme: {name}" },
         NoList { tr: "Bu görünümün ayrı bir listesi yok.", en: "This view has no list of its own." },

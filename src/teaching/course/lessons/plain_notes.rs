@@ -26,12 +26,12 @@ mod turns;
 
 use crate::kernel::OrderedMap;
 
-pub use inline_markup::to_single_line;
+pub use inline_markup::{NoteImage, to_single_line};
 pub use line_kinds::{LineKind, NoteLine};
 pub use passages::NotePassage;
 pub use turns::NoteTurn;
 
-use inline_markup::{LinkStyle, render_markup};
+use inline_markup::{LinkStyle, render_with_images};
 use line_kinds::{looks_like_code, split_lines};
 use subjects::Subject;
 
@@ -138,25 +138,31 @@ impl PlainNotes {
     /// A line as it is shown, without its indentation and without control characters. `image` is the word that
     /// labels an image.
     pub fn shown_text(&self, line: &NoteLine, image: &str) -> String {
+        self.shown_text_with_images(line, image).0
+    }
+
+    /// Like [`PlainNotes::shown_text`], with the images whose labels stand in that text.
+    pub fn shown_text_with_images(&self, line: &NoteLine, image: &str) -> (String, Vec<NoteImage>) {
         let source = self.source(line);
         let style = LinkStyle::WithAddress { image };
-        // The text is escaped last, because an entity such as `&#27;` also yields a control character.
-        to_single_line(&match line.kind {
-            LineKind::Heading(_) => render_markup(heading_text(source), style),
+        let (text, images) = match line.kind {
+            LineKind::Heading(_) => render_with_images(heading_text(source), style),
             LineKind::Item | LineKind::Text if !looks_like_code(source) => {
-                render_markup(source, style)
+                render_with_images(source, style)
             }
             LineKind::Row => {
-                render_markup(&source.split_whitespace().collect::<Vec<_>>().join(" "), style)
+                render_with_images(&source.split_whitespace().collect::<Vec<_>>().join(" "), style)
             }
-            LineKind::Rule => source.chars().take(RULE_CHARS_MAX).collect(),
+            LineKind::Rule => (source.chars().take(RULE_CHARS_MAX).collect(), Vec::new()),
             LineKind::FileName
             | LineKind::Blank
             | LineKind::Item
             | LineKind::Text
             | LineKind::Code { .. }
-            | LineKind::Literal => source.to_owned(),
-        })
+            | LineKind::Literal => (source.to_owned(), Vec::new()),
+        };
+        // The text is escaped last, because an entity such as `&#27;` also yields a control character.
+        (to_single_line(&text), images)
     }
 }
 

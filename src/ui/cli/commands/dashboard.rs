@@ -35,6 +35,7 @@ pub(super) fn parse_dashboard_args(matches: &ArgMatches) -> DashboardArgs {
             Some("off" | "kapali")
         ),
         lesson: shared_options::string_value(matches, "lesson"),
+        projector: shared_options::is_set(matches, "projector"),
         size: None,
     }
 }

@@ -59,6 +59,8 @@ pub(crate) struct DashboardArgs {
     pub(crate) mouse: bool,
     /// The chapter or the file of notes to show beside the run.
     pub(crate) lesson: Option<String>,
+    /// Whether to open in projector mode.
+    pub(crate) projector: bool,
     /// The size in columns and rows, for use without a terminal.
     pub(crate) size: Option<(u16, u16)>,
 }
@@ -83,7 +85,7 @@ pub(crate) fn run_dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> Cli
     };
     if args.files.is_empty() && args.lesson.is_none() {
         app.resume_course(None);
-    } else if args.at.is_none() {
+    } else if args.at.is_none() && !args.projector {
         app.go_to_start_of_notes();
     }
     run_app(app, args.mouse, screen)
@@ -220,6 +222,9 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
             screen.error(&format!("{}: {error}", CliMessage::Error.text(screen.lang)));
             CliExit::Usage
         })?;
+    }
+    if args.projector {
+        app.set_projector(true);
     }
     Ok(app)
 }

@@ -165,9 +165,14 @@ impl OpenScenario {
                 && bookmarks
                     .any(|bookmark| bookmark.first.is_some() && bookmark.name.value == mark.name)
         };
-        let is_open = !self.hides_future && self.prediction_headline.is_none();
+        let is_open = self.shows_future();
         marks.retain(|mark| is_open && !is_asked(mark) || is_user_mark(mark) || is_revealed(mark));
         marks
+    }
+
+    /// Whether the timeline may show what the user has not reached yet.
+    pub(super) fn shows_future(&self) -> bool {
+        !self.hides_future && self.prediction_headline.is_none()
     }
 
     /// Returns the lesson's start time, which is shortly before the chapter's first timeline marker, when the
@@ -382,6 +387,7 @@ impl App {
         self.announce_current_scripted_fault();
         if in_exercise
             || is_reading
+            || self.ui.display.projector.is_some()
             || self.ui.overlay.is_some()
             || self.kubectl.has_keyboard_focus(&self.ui)
             || self.is_served()

@@ -15,6 +15,7 @@
 //! | `exercises` | exercises and incidents |
 //! | `lessons` | the guided path and the course overview |
 //! | `lesson_reader` `scene_view` | the lesson panel; the view and the last frame of a lesson's scene |
+//! | `lecture` | the stops of the open branch, and projector mode |
 //! | `own_notes` | a user's own notes in the lesson panel, which follow the run |
 //! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
 //! | `changed_settings` | the effect of `--set` on the verdict and on remedies |
@@ -32,6 +33,7 @@ mod exercises;
 mod host;
 mod input;
 mod kubectl_prompt;
+mod lecture;
 mod lesson_lookup;
 mod lesson_reader;
 mod lessons;

@@ -157,6 +157,7 @@ pub(super) struct OpenScenario {
     pub(super) prediction_headline: Option<String>,
     /// The time at which the current lesson step pauses playback.
     pub(super) stop_at: Option<SimTime>,
+    pub(super) lecture: super::lecture::Lecture,
     pub(super) scenes: super::scene_view::SceneState,
     /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
     pub(super) is_scratch: bool,
@@ -239,6 +240,7 @@ impl OpenScenario {
             own_notes: None,
             prediction_headline: None,
             stop_at: None,
+            lecture: super::lecture::Lecture::default(),
             scenes: super::scene_view::SceneState::default(),
             is_scratch: false,
             is_figure: false,

@@ -45,6 +45,10 @@ impl OwnNotes {
         }
     }
 
+    pub(super) fn notes(&self) -> &PlainNotes {
+        &self.notes
+    }
+
     fn can_follow(&self) -> bool {
         self.notes.passages().next().is_some()
     }

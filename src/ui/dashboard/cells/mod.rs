@@ -132,6 +132,7 @@ impl ScreenRenderer<'_> {
         let picture = screen.panels.iter().find_map(|panel| panel.page.picture());
         let footer = match picture {
             Some(Picture::Futures(_) | Picture::Chart(_)) => FooterLayout::Tabs,
+            Some(_) if screen.caption.is_some() => FooterLayout::Axis,
             Some(_) if guiding_sentences(screen).is_some() => FooterLayout::Compact,
             None if area.height < TALL_SCREEN_ROWS => FooterLayout::Compact,
             Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
@@ -149,6 +150,11 @@ impl ScreenRenderer<'_> {
         match picture {
             Some(_) => self.draw_panels_with_picture(area, uncovered),
             None => self.draw_panels(uncovered),
+        }
+        if screen.caption.is_none() {
+            // The notes cover the timeline's labels, or the tabs where there is no timeline.
+            let kept_rows = usize::from(footer != FooterLayout::Tabs);
+            picture::draw_notes(&mut self.create_picture_canvas(area, None), screen, kept_rows);
         }
         if let Some(overlay) = &screen.overlay {
             self.draw_overlay(overlay, overlay_bounds);

@@ -5,10 +5,10 @@
 //! their condition becomes true.
 
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::{TimelineMark, TimelineStrip};
+use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
-use crate::runner::MarkKind;
+use crate::narration::story::stops::{LabelKind, StopLabel};
 use crate::ui_texts::Lang;
 
 use super::styled_line::{StyledLine, display_width};
@@ -41,20 +41,22 @@ pub(super) fn column_at(at: SimTime, strip: &TimelineStrip, track: AxisRange) ->
     usize::try_from(column).unwrap_or(0)
 }
 
-/// The last mark in each column of the track. A request loop leaves far more marks than there are columns.
-fn marks_by_column(strip: &TimelineStrip, track: AxisRange) -> Vec<Option<&TimelineMark>> {
+/// The last step or bookmark in each column of the track. A request loop leaves far more marks than there are
+/// columns.
+fn marks_by_column(strip: &TimelineStrip, track: AxisRange) -> Vec<Option<&StopLabel>> {
     let mut columns = vec![None; track.width.max(1)];
-    for mark in &strip.marks {
+    for mark in strip.marks.iter().filter(|mark| mark.kind != LabelKind::Outcome) {
         columns[column_at(mark.at, strip, track)] = Some(mark);
     }
     columns
 }
 
-fn mark_role(kind: MarkKind) -> Role {
+fn mark_role(kind: LabelKind) -> Role {
     match kind {
-        MarkKind::Step => Role::Warning,
-        MarkKind::Bookmark | MarkKind::Own => Role::Mark,
-        MarkKind::Action => Role::Act,
+        LabelKind::Step => Role::Warning,
+        LabelKind::Bookmark | LabelKind::OwnBookmark => Role::Mark,
+        LabelKind::Action => Role::Act,
+        LabelKind::Outcome => Role::Waiting,
     }
 }
 
@@ -94,7 +96,7 @@ struct MarkLabel<'a> {
     min_start: usize,
     /// The width allocated to the label.
     length: usize,
-    mark: &'a TimelineMark,
+    mark: &'a StopLabel,
 }
 
 /// The number of columns between two labels.
@@ -102,17 +104,17 @@ const GAP: usize = 2;
 /// The preferred maximum width of a label. A label may exceed it only if no other label needs the space.
 const PREFERRED_LABEL_WIDTH: usize = 28;
 
-/// Places as many labels as fit, starting nearest to the cursor. A label that does not fit is omitted.
+/// A longer label that does not fit is tried again with this width.
+const MIN_LABEL_WIDTH: usize = 16;
+
+/// Places as many labels as fit, by their kinds and then starting nearest to the cursor. A label that does not fit is
+/// omitted.
 pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> StyledLine {
     let reached_marks = strip.marks.iter().filter(|mark| mark.at <= strip.known);
-    let mut order: Vec<&TimelineMark> = reached_marks.collect();
-    let distance = |mark: &&TimelineMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
-    // If two markers have the same time, prefer the bookmark, because its name is shorter.
-    order.stable_sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));
-    // Long labels must not take space from short ones, except for the label at the cursor.
-    if let Some((_, others)) = order.split_first_mut() {
-        others.stable_sort_by_key(|mark| display_width(&mark.name) > PREFERRED_LABEL_WIDTH);
-    }
+    let mut order: Vec<&StopLabel> = reached_marks.collect();
+    let distance = |mark: &&StopLabel| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
+    // A bookmark is the author's own name for a moment, so no step or outcome takes its room.
+    order.stable_sort_by_key(|mark| (mark.kind.max(LabelKind::Bookmark), distance(mark)));
     let available_width = track.from + track.width;
     let columns = marks_by_column(strip, track);
     let mut labels: Vec<MarkLabel<'_>> = Vec::new();
@@ -131,8 +133,12 @@ pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> Sty
         if label.length == 0 || labels.iter().any(|other| other.column == column) {
             continue;
         }
-        let candidate = with_label_inserted(&labels, label);
-        if position_labels(&candidate, available_width).is_some() {
+        let shortened = MarkLabel { length: label.length.min(MIN_LABEL_WIDTH), ..label };
+        let mut candidates =
+            [label, shortened].into_iter().map(|label| with_label_inserted(&labels, label));
+        if let Some(candidate) =
+            candidates.find(|candidate| position_labels(candidate, available_width).is_some())
+        {
             labels = candidate;
         }
     }
@@ -201,9 +207,9 @@ mod tests {
 
     #[test]
     fn cursor_and_marks_are_drawn_at_their_times() {
-        let mark = |secs, name: &str| TimelineMark {
+        let mark = |secs, name: &str| StopLabel {
             at: SimTime::from_secs(secs),
-            kind: MarkKind::Bookmark,
+            kind: LabelKind::Bookmark,
             name: name.to_owned(),
         };
         let strip = TimelineStrip {
@@ -227,12 +233,12 @@ mod tests {
     #[test]
     fn long_label_is_truncated_only_when_it_would_overlap_the_next_label() {
         let long_name = "ihlal: n1, n2 ve n3 bir dakika içinde hazırdır";
-        let mark = |secs, name: &str| TimelineMark {
+        let mark = |secs, name: &str| StopLabel {
             at: SimTime::from_secs(secs),
-            kind: MarkKind::Own,
+            kind: LabelKind::OwnBookmark,
             name: name.to_owned(),
         };
-        let render = |marks: Vec<TimelineMark>| {
+        let render = |marks: Vec<StopLabel>| {
             let at = SimTime::from_secs;
             let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
             let line = render_mark_labels(&strip, AxisRange { from: 1, width: 100 });
@@ -250,8 +256,7 @@ mod tests {
     fn many_marks_in_a_column_are_drawn_as_one() {
         let render = |copies: usize| {
             let at = SimTime::from_secs;
-            let mark =
-                |secs| TimelineMark { at: at(secs), kind: MarkKind::Step, name: "GET".into() };
+            let mark = |secs| StopLabel { at: at(secs), kind: LabelKind::Step, name: "GET".into() };
             let marks =
                 [10, 11, 60].into_iter().flat_map(|secs| vec![mark(secs); copies]).collect();
             let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
@@ -264,9 +269,9 @@ mod tests {
 
     #[test]
     fn adjacent_labels_are_shifted_to_avoid_truncation() {
-        let mark = |secs, name: &str| TimelineMark {
+        let mark = |secs, name: &str| StopLabel {
             at: SimTime::from_secs(secs),
-            kind: MarkKind::Bookmark,
+            kind: LabelKind::Bookmark,
             name: name.to_owned(),
         };
         let at = SimTime::from_secs;

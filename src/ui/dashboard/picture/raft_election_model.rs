@@ -8,7 +8,7 @@ use crate::raft::{Index, Position, Term};
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::ElectionStep;
 
-use super::{EtcdMemberState, Headline, RecentEvent};
+use super::{EtcdMemberState, Headline};
 
 /// The longest timeout that is shown as a tick count. If the election timeout is given as a range, Raft
 /// counts microseconds instead of ticks, and this limit hides that count.
@@ -39,8 +39,6 @@ pub struct ElectionPicture {
     pub waiting: Option<(bool, String)>,
     /// The index at which each member's `log` begins. It is not drawn, but kept for library users.
     pub first: Index,
-    /// The latest events, oldest first. They are not drawn, but kept for library users.
-    pub events: Vec<RecentEvent>,
 }
 
 impl ElectionPicture {

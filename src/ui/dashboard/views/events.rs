@@ -36,15 +36,12 @@ pub(super) const VIEW: View =
 
 /// Builds a headline from the latest entry in the cluster map's event log.
 fn build_headline(cx: &ViewContext<'_>) -> Headline {
-    let Some(last) = super::map::recent_events::latest_event(cx) else {
+    let Some(last) = super::map::recent_events::past_lines(cx).next() else {
         return super::headline::new(ViewHeadline::Quiet.text(cx.lang), "");
     };
-    let fact = if let Target::Fact(id) = last.target { cx.seen.facts.get(id) } else { None };
-    let ago = |fact: &Fact| {
-        ViewHeadline::LatestAgo.fill(cx.lang, &[("age", format_age(Some(fact.at), cx))])
-    };
-    let summary = ViewHeadline::Latest.fill(cx.lang, &[("what", last.text)]);
-    super::headline::new(summary, fact.map(ago).unwrap_or_default())
+    let ago = ViewHeadline::LatestAgo.fill(cx.lang, &[("age", format_age(Some(last.since), cx))]);
+    let summary = ViewHeadline::Latest.fill(cx.lang, &[("what", last.main_clause(cx.run.now()))]);
+    super::headline::new(summary, ago)
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {

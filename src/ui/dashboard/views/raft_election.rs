@@ -22,8 +22,7 @@ use super::elections::rows::{build_rows, index_of};
 use super::elections::{Election, lease, logs, waiting, writes};
 use super::headline;
 use super::map::{
-    current_leader, is_partitioned, last_step_sentence, member_role, recent_events,
-    voters_without_process,
+    current_leader, is_partitioned, last_step_sentence, member_role, voters_without_process,
 };
 
 /// An upper bound on a message's transit time, except on slow links.
@@ -126,7 +125,6 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         messages: if shows_messages { in_flight_messages(cx, &election.slots) } else { Vec::new() },
         waiting: waiting::describe_waiting(cx, election, shows_waiting_write),
         first: *visible_log_index_range(cx, LOG_ENTRIES).start(),
-        events: recent_events::recent_entries(cx),
         ..ElectionPicture::default()
     };
     for (index, (member, slot)) in members().enumerate() {

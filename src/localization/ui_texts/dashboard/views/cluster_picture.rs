@@ -332,20 +332,9 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Event log lines below the picture.
+    /// The label before a fault's sentence, which a headline leaves out.
     pub enum PictureLogText {
-        Lost { tr: "{client} → {name}: yanıt yok", en: "{client} → {name}: no answer" },
-        LostAt { tr: "{client} → {name} → {node}: yanıt yok", en: "{client} → {name} → {node}: no answer" },
         Fault { tr: "arıza", en: "fault" },
-        Failed { tr: "komut başarısız: {why}", en: "the command failed: {why}" },
-        Elected { tr: "{name} lider seçildi, dönem {term}", en: "{name} was elected leader, term {term}" },
-        Stands { tr: "{name} aday oldu, dönem {term}", en: "{name} became a candidate, term {term}" },
-        NodeReady { tr: "{name} hazır", en: "{name} is ready" },
-        NodeNotReady { tr: "{name} hazır değil", en: "{name} is not ready" },
-        GivenUp { tr: "Kubernetes, {name} düğümünü Unknown saydı", en: "Kubernetes marked {name} Unknown" },
-        AllReady { tr: "{name} hazır: {count} / {count}", en: "{name} ready: {count} / {count}" },
-        NoPlace { tr: "{name} podu için yer bulunamadı", en: "no node was found for a {name} pod" },
-        Evicted { tr: "{name} podu, susan düğümünden tahliye ediliyor", en: "the {name} pod is evicted from its silent node" },
     }
 }
 
@@ -361,11 +350,5 @@ crate::texts! {
         Evicted { tr: "{node} düğümünden bir {name} podu tahliye edildi", en: "a pod of {name} was evicted from {node}" },
         KubeletEvicted { tr: "{node} düğümünün kubelet'i bir {name} podunu tahliye etti", en: "the kubelet of {node} evicted a pod of {name}" },
         ShutDown { tr: "{node} düzgünce kapatılırken bir {name} podu durduruldu", en: "the graceful shutdown of {node} stopped a pod of {name}" },
-        EvictionRefused { tr: "tahliye reddedildi: {why}", en: "an eviction was refused: {why}" },
-        QuorumLost {
-            tr: "etcd çoğunluğunu (quorum) kaybetti; ayakta kalan üye: {alive}/{all}",
-            en: "etcd lost its quorum: {alive} of {all} member(s) (is|are) up",
-        },
-        SteppedDown { tr: "{name} çoğunluğa (quorum) ulaşamadığı için liderliği bıraktı", en: "{name} stepped down, because it cannot reach a quorum" },
     }
 }

@@ -124,7 +124,6 @@ crate::texts! {
         DetachIn { tr: "Disk {secs} saniye sonra {name} düğümünden zorla sökülecek.", en: "The disk is detached from {name} by force in {secs} s." },
         UnheardLong { tr: "Son yaşam sinyali {secs} saniye önceydi.", en: "Its last heartbeat came {secs} second(s) ago." },
         Unmonitored { tr: "Düğümleri izleyen bir denetleyici yöneticisi yok.", en: "No controller manager is watching the nodes." },
-        EvictedByTaint { tr: "{name} podu, düğümündeki leke yüzünden tahliye ediliyor", en: "the {name} pod is evicted from its tainted node" },
         OrdersFail { tr: "Siparişler başarısız ({name}).", en: "Orders fail at {name}." },
         PagesButNoOrders { tr: "Sayfalar açılıyor, siparişler başarısız ({name}).", en: "Pages load, but orders fail at {name}." },
         SomePagesNoOrders { tr: "Sayfalar aksıyor, siparişler başarısız ({name}).", en: "Some pages fail, and orders fail at {name}." },

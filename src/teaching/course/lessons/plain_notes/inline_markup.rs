@@ -22,23 +22,57 @@ pub(super) enum LinkStyle<'t> {
     LabelOnly,
 }
 
+/// An image that a line shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NoteImage {
+    /// The text that stands for the image in the rendered line.
+    pub label: String,
+    /// The alternative text.
+    pub description: String,
+    /// The path or the URL, as it was written.
+    pub address: String,
+    /// Whether it is Obsidian's `![[image.png]]`, which may name a file in any folder.
+    pub is_wiki_link: bool,
+}
+
+impl NoteImage {
+    fn new(description: &str, address: &str, style: LinkStyle<'_>) -> NoteImage {
+        NoteImage {
+            label: to_single_line(&describe_image(description, address, style)),
+            description: description.to_owned(),
+            address: address.to_owned(),
+            is_wiki_link: false,
+        }
+    }
+}
+
 /// Spells out control characters, and replaces tabs, line breaks and no-break spaces with spaces.
 pub fn to_single_line(text: &str) -> String {
     escape_unprintable(text).replace('\t', "    ").replace(['\n', '\u{a0}'], " ")
 }
 
 pub(super) fn render_markup(line: &str, style: LinkStyle<'_>) -> String {
+    render_with_images(line, style).0
+}
+
+pub(super) fn render_with_images(line: &str, style: LinkStyle<'_>) -> (String, Vec<NoteImage>) {
     if !line.bytes().any(|byte| matches!(byte, b'*' | b'_' | b'`' | b'[' | b'<' | b'&')) {
-        return line.to_owned();
+        return (line.to_owned(), Vec::new());
     }
     let source = format!("{PARAGRAPH_START}{line}");
-    let mut renderer =
-        Renderer { source: &source, style, out: String::new(), copied: PARAGRAPH_START.len() };
+    let mut renderer = Renderer {
+        source: &source,
+        style,
+        out: String::new(),
+        images: Vec::new(),
+        copied: PARAGRAPH_START.len(),
+    };
     for (event, range) in Parser::new(&source).into_offset_iter() {
         renderer.read(&event, range);
     }
     renderer.replace(source.len()..source.len(), "");
-    render_wiki_links(&renderer.out, style)
+    let text = render_wiki_links(&renderer.out, style, &mut renderer.images);
+    (text, renderer.images)
 }
 
 /// Copies the source, replacing the ranges that are markup. Backslashes are in no such range, so they all stay.
@@ -46,6 +80,7 @@ struct Renderer<'t> {
     source: &'t str,
     style: LinkStyle<'t>,
     out: String,
+    images: Vec<NoteImage>,
     /// The length of the source that has been copied or replaced.
     copied: usize,
 }
@@ -74,7 +109,7 @@ impl Renderer<'_> {
             }
             Event::Start(Tag::Image { dest_url, .. }) => {
                 let description = split_link(&written[1..]).map_or("", |(label, _)| label);
-                self.replace(range, &describe_image(description, dest_url, self.style));
+                self.replace_image(range, NoteImage::new(description, dest_url, self.style));
             }
             Event::Start(Tag::Link { .. }) if split_link(written).is_some() => {
                 self.replace(start..start + 1, "");
@@ -94,6 +129,11 @@ impl Renderer<'_> {
             self.out.extend([&self.source[self.copied..range.start], text]);
             self.copied = range.end;
         }
+    }
+
+    fn replace_image(&mut self, range: Range<usize>, image: NoteImage) {
+        self.replace(range, &image.label);
+        self.images.push(image);
     }
 
     /// Whether the `width` signs at each end of `range` are meant as emphasis. Markdown also finds emphasis in
@@ -122,7 +162,7 @@ impl Renderer<'_> {
         let name = name.unwrap_or_default();
         if let Some(address) = attribute(tag, "src").filter(|_| name == "img") {
             let description = attribute(tag, "alt").unwrap_or_default();
-            self.replace(range, &describe_image(description, address, self.style));
+            self.replace_image(range, NoteImage::new(description, address, self.style));
         } else if matches!(self.style, LinkStyle::LabelOnly) && contains_word(FORMATTING_TAGS, name)
         {
             self.replace(range, "");
@@ -153,7 +193,7 @@ fn describe_image(description: &str, address: &str, style: LinkStyle<'_>) -> Str
 
 /// Renders Obsidian's `![[image.png]]` and `[[note|label]]`. Beside the run, a link keeps its brackets, because
 /// TOML and the shell use them too.
-fn render_wiki_links(line: &str, style: LinkStyle<'_>) -> String {
+fn render_wiki_links(line: &str, style: LinkStyle<'_>, images: &mut Vec<NoteImage>) -> String {
     let mut out = String::new();
     let mut rest = line;
     while let Some((before, opened)) = rest.split_once("[[")
@@ -163,7 +203,9 @@ fn render_wiki_links(line: &str, style: LinkStyle<'_>) -> String {
         let extension = target.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
         match before.strip_suffix('!') {
             Some(before) if contains_word(IMAGE_EXTENSIONS, &extension) => {
-                out.extend([before, &describe_image("", target, style)]);
+                let image = NoteImage { is_wiki_link: true, ..NoteImage::new("", target, style) };
+                out.extend([before, &image.label]);
+                images.push(image);
             }
             Some(_) | None if matches!(style, LinkStyle::LabelOnly) => {
                 out.extend([before, label.rsplit(['/', '#']).next().unwrap_or(label)]);

@@ -9,13 +9,14 @@ use crate::dashboard::app::open_scenario_state::Branch;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
 use crate::dashboard::page_model::{Role, Target};
+use crate::dashboard::screen_model::Focus;
 use crate::dashboard::screen_model::floor_to_tenth;
-use crate::dashboard::screen_model::{Focus, TimelineMark};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
+use crate::narration::story::stops::{LabelKind, StopLabel};
 use crate::observe::explain;
-use crate::runner::{ForkChange, MarkKind};
+use crate::runner::ForkChange;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -159,7 +160,7 @@ impl Exercises {
     }
 
     /// The violations in the current run, as timeline marks.
-    pub(crate) fn violation_markers(&self, ui: &UiState) -> Vec<TimelineMark> {
+    pub(crate) fn violation_markers(&self, ui: &UiState) -> Vec<StopLabel> {
         let (Some(exercise_session), Some(session)) = (&self.exercise_session, &ui.session) else {
             return Vec::new();
         };
@@ -172,7 +173,7 @@ impl Exercises {
         let mark = |line: &CheckResult| {
             let name =
                 ExercisePanelText::Mark.fill(ui.display.lang, &[("name", line.demand.as_str())]);
-            Some(TimelineMark { at: line.at?, kind: MarkKind::Own, name })
+            Some(StopLabel { at: line.at?, kind: LabelKind::OwnBookmark, name })
         };
         failed.filter(|line| line.sides.is_none()).filter_map(mark).collect()
     }

@@ -3,11 +3,11 @@
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::Focus;
-use crate::dashboard::theme::Theme;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
+use crate::dashboard::app::lecture::Direction;
 use crate::dashboard::app::lessons::LessonNavigator;
 use crate::dashboard::app::{App, HostEffect};
 
@@ -133,23 +133,6 @@ impl App {
         self.tell(Role::Accent, message.text(self.ui.display.lang));
     }
 
-    fn toggle_projector_mode(&mut self) {
-        let message = if let Some(previous) = self.ui.display.projector.take() {
-            self.ui.display.theme = previous;
-            DashboardText::ProjectorOff
-        } else {
-            self.ui.display.projector = Some(self.ui.display.theme);
-            if self.ui.display.theme.has_colours() {
-                self.ui.display.theme = Theme::projected();
-            }
-            if let Some(session) = self.ui.session.as_mut().filter(|session| session.view != 0) {
-                session.show_view(0);
-            }
-            DashboardText::ProjectorOn
-        };
-        self.tell(Role::Accent, message.text(self.ui.display.lang));
-    }
-
     /// Executes a command that needs an open scenario. In an exercise it also opens the run, so that its effect
     /// is visible. On a narrow screen, returning to the task closes the run.
     fn execute_run_command(&mut self, command: Command) {
@@ -170,6 +153,7 @@ impl App {
     fn execute_session_command(&mut self, command: Command) {
         let lang = self.ui.display.lang;
         let in_exercise = self.exercises.is_open();
+        let is_projected = self.ui.display.projector.is_some();
         let Some(session) = &mut self.ui.session else {
             let message = match in_exercise {
                 true => ExercisePanelText::NoRunNow.text(lang),
@@ -181,6 +165,8 @@ impl App {
             Command::Play => self.ui.toggle_playback(),
             Command::Forward => session.step_forward(),
             Command::Back => session.step_back(),
+            Command::NextFact if is_projected => self.move_to_stop(Direction::Next),
+            Command::PreviousFact if is_projected => self.move_to_stop(Direction::Previous),
             Command::NextFact => session.step_to_next_fact(),
             Command::PreviousFact => session.seek_to_previous_fact(),
             Command::Later => session.skip_seconds(10),

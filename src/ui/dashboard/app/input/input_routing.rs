@@ -5,26 +5,31 @@ use crate::dashboard::cells::paging::task_pane_rows;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::console_height_and_panel_fit;
+use crate::dashboard::screen_model::{Focus, console_height_and_panel_fit};
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use crate::dashboard::app::lessons::{KeyOutcome, LessonNavigator};
 use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};
 use crate::dashboard::app::{App, HostEffect};
 
-/// Maps an arrow key to its command in projector mode, where the arrow keys alone control the presentation.
-const fn projector_arrow_command(press: KeyPress) -> Option<Command> {
+/// Maps a key to its command in projector mode, where the arrow keys or a clicker's two keys control the
+/// presentation. In the notes, the other keys scroll.
+const fn projector_command(press: KeyPress, are_notes_focused: bool) -> Option<Command> {
     match press.key {
         Key::Right => Some(Command::NextFact),
         Key::Left => Some(Command::PreviousFact),
-        Key::Up => Some(Command::Why),
-        Key::Down => Some(Command::Out),
+        Key::PageDown if !are_notes_focused => Some(Command::NextFact),
+        Key::PageUp if !are_notes_focused => Some(Command::PreviousFact),
+        Key::Up if !are_notes_focused => Some(Command::Why),
+        Key::Down if !are_notes_focused => Some(Command::Out),
         Key::Letter(_)
         | Key::Enter
         | Key::Esc
         | Key::Tab
         | Key::Backspace
         | Key::Delete
+        | Key::Up
+        | Key::Down
         | Key::PageUp
         | Key::PageDown
         | Key::Home
@@ -88,10 +93,10 @@ impl App {
             return;
         }
         let command = self.ui.keys.command_of(press);
-        let command = if self.ui.display.projector.is_some() {
-            projector_arrow_command(press).or(command)
-        } else {
-            command
+        let command = match self.ui.session.as_ref().filter(|_| self.ui.display.projector.is_some())
+        {
+            Some(session) => projector_command(press, session.focus == Focus::Lesson).or(command),
+            None => command,
         };
         let closes = [Some(Command::Out), Some(Command::Lessons), Some(Command::In)];
         if let Some(session) = self.ui.session.as_mut().filter(|_| !closes.contains(&command)) {

@@ -338,6 +338,9 @@ impl App {
         if session.focus == Focus::Why || session.pane_for_focus(Focus::Main).selected.is_some() {
             return None;
         }
+        if let Some(subject) = self.subject_of_stop() {
+            return Some(subject);
+        }
         let page = self.cached_page(Focus::Main);
         let picture = page.picture()?;
         if let Picture::Cluster(cluster) = picture {

@@ -19,6 +19,7 @@ use super::playback_controls::BATCH_STEPS;
 use super::run_extension::catch_up;
 use super::seek_to_fact::{BackwardSearch, ForwardSearch};
 use crate::dashboard::app::App;
+use crate::dashboard::app::lecture::StopSeek;
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
 use crate::dashboard::app::ui_state::UiState;
 
@@ -35,6 +36,8 @@ pub(in crate::app) enum PendingSeek {
     To(SeekTarget, Option<SeekMessage>),
     /// The next notable fact in the part of the run that is not simulated yet.
     Fact,
+    /// A stop of the lecture.
+    Stop(StopSeek),
     /// The next fact that matches the filter.
     Match(Box<ForwardSearch>),
     /// Searches backward from the current time for a recorded fact.
@@ -143,6 +146,7 @@ impl OpenScenario {
                 }
             }
             PendingSeek::Fact => self.advance_to_next_fact(steps),
+            PendingSeek::Stop(search) => self.advance_to_stop(*search, steps),
             PendingSeek::Match(search) => self.advance_forward_search(search, steps),
             PendingSeek::Before(search) => self.advance_backward_search(search, steps),
             PendingSeek::Condition(search) => match self.timeline_mut().search_on(search, steps) {

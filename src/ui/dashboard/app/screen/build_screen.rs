@@ -48,6 +48,8 @@ struct PageKey {
     at: u64,
     /// How far the run was simulated ahead, for pages that use it.
     lookahead: (SimTime, usize, usize),
+    /// The revision of the stops, which the log shows.
+    stops: u64,
     view: usize,
     /// Two flags: whether the user reached the current time by single-stepping, and whether a Raft election
     /// is being shown.
@@ -71,6 +73,7 @@ impl App {
     pub fn screen(&mut self) -> Screen {
         self.ui.sync_compared_branch();
         self.ui.translate_lesson();
+        self.update_stops();
         if let Some(session) = &mut self.ui.session {
             session.mark_time_reached();
             session.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
@@ -109,6 +112,8 @@ impl App {
             size: options.size,
             top: self.top_bar_text(),
             headline,
+            caption: self.caption(&panels),
+            notes: self.notes_of_stop(),
             requests,
             title: self.title(),
             motion: self.ui.animation_state(),
@@ -339,6 +344,7 @@ impl App {
             // The causes page takes its target from the main page, so build that first.
             self.cached_page(Focus::Main);
         }
+        self.update_stops_if_moved();
         let Some(key) = self.page_key(focus) else {
             return Arc::new(self.lessons.home_page(&self.ui, &self.exercises));
         };
@@ -373,6 +379,7 @@ impl App {
             step: cursor.step,
             at: cursor.at.as_nanos(),
             lookahead,
+            stops: session.lecture.revision(),
             view: session.view,
             stepped: match focus {
                 Focus::Main => (session.animation.stepped, session.election.is_some()),

@@ -26,6 +26,7 @@ impl App {
             .or_else(|| self.exercises.finished_incident_headline(&self.ui))
             .or_else(|| self.exercises.hidden_cause_headline(&self.ui))
             .or_else(|| self.ui.prediction_headline())
+            .or_else(|| self.stop_headline())
             .or_else(|| self.fork_headline(panels))
     }
 

@@ -205,13 +205,13 @@ impl App {
         hints
     }
 
-    /// Returns the key hints for projector mode, which are only the arrow keys, play and exit.
+    /// Returns the key hints for projector mode: the stops, the questions that a class asks, and the exit.
     fn projector_key_hints(&self) -> Vec<KeyHint> {
-        let arrows = [
-            ("←→", command_labels::FACT_BAR),
-            ("↑", command_labels::WHY_BAR),
-            ("↓", command_labels::OUT_BAR),
-        ];
+        let focus = self.ui.session.as_ref().map(|session| session.focus);
+        let mut commands = vec![Command::Why, Command::Panel, Command::Menu, Command::Fork];
+        if focus == Some(Focus::Why) {
+            commands = vec![Command::Out, Command::Fork];
+        }
         let hint = |(key, label): (&str, LocalizedText)| {
             let label = label.template(self.ui.display.lang).to_owned();
             KeyHint { key: key.to_owned(), said: key.to_owned(), word: label }
@@ -224,8 +224,11 @@ impl App {
                 let key = palette + command_labels::PROJECTOR.0.template(self.ui.display.lang);
                 Some(hint((&key, command_labels::PROJECTOR_BAR)))
             });
-        let entries = self.command_hint(Command::Play, None).into_iter().chain(end);
-        arrows.into_iter().map(hint).chain(entries).collect()
+        let mut hints = vec![hint(("←→", command_labels::STOP_BAR))];
+        hints.extend(commands.into_iter().filter_map(|command| self.command_hint(command, None)));
+        hints.extend(end);
+        hints.extend(self.command_hint(Command::Play, None));
+        hints
     }
 
     /// `label` overrides the default label. Returns `None` if the command has no key or no label.

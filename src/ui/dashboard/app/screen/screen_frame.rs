@@ -1,10 +1,12 @@
 //! The elements around the panels: run position, title, view tabs and timeline.
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip, format_tenths_clock};
+use crate::dashboard::screen_model::{Tab, TimelineStrip, format_tenths_clock};
 use crate::dashboard::views::{VIEWS, View};
 use crate::kernel::StableSort as _;
 use crate::narration::number_format;
+use crate::narration::story::stops::{LabelKind, Stop, StopLabel};
+use crate::runner::MarkKind;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -136,20 +138,35 @@ pub(in crate::app) fn format_speed(hundredths: u64, lang: Lang) -> String {
     }
 }
 
+/// The labels of the stops so far, and the markers of the steps and bookmarks that lie ahead.
 fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> TimelineStrip {
-    let marks = session.visible_marks().into_iter().map(|mark| TimelineMark {
-        at: mark.at,
-        kind: mark.kind,
-        name: if mark.note.is_empty() || mark.kind != crate::runner::MarkKind::Step {
-            mark_name(&mark, lang).to_owned()
-        } else {
-            mark.note
-        },
-    });
+    let now = session.now();
+    let shows_steps = session.shows_future() || !session.has_open_questions;
+    let is_shown = |stop: &Stop, label: &StopLabel| match label.kind {
+        LabelKind::Step => shows_steps,
+        LabelKind::Outcome => stop.lines.iter().any(|line| line.known_at <= now),
+        LabelKind::OwnBookmark | LabelKind::Bookmark | LabelKind::Action => true,
+    };
+    let mut marks = Vec::new();
+    for stop in session.lecture.stops() {
+        let labels = stop.labels.iter().filter(|label| label.at <= now && is_shown(stop, label));
+        marks.extend(labels.cloned());
+    }
+
+    for mark in session.visible_marks() {
+        // The stops have no bookmark of the scenario while an exercise asks for its time.
+        let has_stop = mark.kind != MarkKind::Bookmark || !session.has_open_questions;
+        if mark.at <= now && has_stop {
+            continue;
+        }
+        let has_note = mark.kind == MarkKind::Step && !mark.note.is_empty();
+        let name = if has_note { &mark.note } else { mark_name(&mark, lang) };
+        marks.push(StopLabel { at: mark.at, kind: mark.kind.into(), name: name.to_owned() });
+    }
     TimelineStrip {
-        now: session.now(),
+        now,
         known: session.timeline().frontier().at,
         end: session.timeline().end(),
-        marks: marks.collect(),
+        marks,
     }
 }

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `canvas` | drawing primitives |
 //! | `view_frame` | the frame of all views: headline, timeline and tabs |
+//! | `caption` | the projector's caption, and a bookmark's note |
 //! | `headline_fit` | shortens a headline to its two rows |
 //! | `time_axis` | the time axis with answered and lost requests |
 //! | `small_cluster_layout` `medium_cluster_layout` `large_cluster_layout` `small_screen_fallback` | layouts by the number of machines and the size of the screen |
@@ -24,6 +25,7 @@ mod api_server_connections;
 mod branch_result_numbers;
 mod branch_timelines;
 mod canvas;
+mod caption;
 mod chain_layout;
 mod chart;
 mod chart_plot;
@@ -50,6 +52,7 @@ use crate::dashboard::picture::{Layer, LayerKind, Picture};
 use crate::dashboard::screen_model::Screen;
 
 pub(super) use canvas::PictureCanvas;
+pub(super) use caption::draw_notes;
 pub(crate) use view_frame::guiding_sentences;
 pub(super) use view_frame::{FooterLayout, draw_frame};
 
@@ -114,6 +117,7 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
                 screen,
                 view_frame::PictureBounds { top: 2, bottom },
             );
+            let frame = caption::bounds_below_caption(canvas, screen).unwrap_or(frame);
             chart::draw_chart(canvas, frame, chart, screen.strip.as_ref());
         }
         Picture::Futures(comparison) => {

@@ -4,6 +4,7 @@ use crate::dashboard::cells::timeline_strip::{self, AxisRange, column_at};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
+use crate::narration::story::stops::LabelKind;
 use crate::observe::ResponseCounts;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
@@ -120,7 +121,11 @@ fn draw_axis(canvas: &mut PictureCanvas<'_>, y: usize, track: AxisRange, strip: 
     for column in (now + 2..track.width).step_by(2) {
         canvas.draw_text(track.from + column, y, "·", Tint::Rest);
     }
-    for mark in strip.marks.iter().filter(|mark| mark.at <= strip.now) {
+    let past = || strip.marks.iter().filter(|mark| mark.at <= strip.now);
+    for mark in past().filter(|mark| mark.kind == LabelKind::Outcome) {
+        canvas.draw_text(track.from + column_at(mark.at, strip, track), y, "●", Tint::Quiet);
+    }
+    for mark in past().filter(|mark| mark.kind != LabelKind::Outcome) {
         canvas.draw_text(track.from + column_at(mark.at, strip, track), y, "◆", Tint::Text);
     }
     canvas.draw_text(track.from + now, y, "◉", Tint::Loud);

@@ -13,6 +13,7 @@ use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 use crate::ui_texts::{Key as _, Lang, wrap_words};
 
 use super::canvas::PictureCanvas;
+use super::caption::{bounds_below_caption, draw_caption};
 use super::headline_fit::{HeadlineRoom, truncate_at_clause};
 use super::time_axis::{self, draw_timeline};
 
@@ -25,8 +26,8 @@ pub(in crate::dashboard::cells) enum FooterLayout {
     Compact,
     /// Only the tabs, for a picture that has its own time axis.
     Tabs,
-    /// Shows only the time axis and its labels. This is used with the kubectl prompt, where the number keys
-    /// do not switch views.
+    /// Shows only the time axis and its labels. This is used by the projector, and with the kubectl
+    /// prompt, where the number keys do not switch views.
     Axis,
 }
 
@@ -72,6 +73,9 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
     let display_time =
         if needs_millis && !canvas.motion.plays { strip.now } else { floor_to_tenth(strip.now) };
     let time = canvas.draw_text(time, 0, &format_clock(canvas.lang, display_time), Tint::Loud);
+    if let Some(caption) = &screen.caption {
+        return draw_caption(canvas, screen, caption, time);
+    }
     let indent = INDENT.max(time + 2);
     let available_width = canvas.width().saturating_sub(indent + 2);
     let stepped = canvas.motion.stepped && !head.step.is_empty();
@@ -141,6 +145,9 @@ pub(in crate::dashboard::cells) fn draw_frame(
 
 /// Returns the rows available to a picture that includes past events, and so needs no log.
 pub(super) fn bounds_without_log(canvas: &mut PictureCanvas<'_>, screen: &Screen) -> PictureBounds {
+    if let Some(bounds) = bounds_below_caption(canvas, screen) {
+        return bounds;
+    }
     let bottom = canvas.height().saturating_sub(usize::from(FooterLayout::Full.row_count()));
     match guiding_sentences(screen) {
         Some(_) => draw_log_and_get_bounds(canvas, screen, &[]),
@@ -154,6 +161,9 @@ pub(super) fn draw_log_and_get_bounds(
     screen: &Screen,
     log: &[RecentEvent],
 ) -> PictureBounds {
+    if let Some(bounds) = bounds_below_caption(canvas, screen) {
+        return bounds;
+    }
     let height = canvas.height();
     let bottom = height.saturating_sub(usize::from(FooterLayout::Full.row_count()));
     if guiding_sentences(screen).is_some() {

@@ -1,20 +1,17 @@
-//! Names the events that stop pods or etcd on purpose or by a rule: an eviction, a preemption, a drain, a graceful
-//! stop and the loss of a quorum.
+//! Names the events that stop pods or etcd on purpose or by a rule: an eviction, a preemption, a drain and a
+//! graceful stop.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Node, ObjectKey, Pod};
-use crate::cluster::ActorRole;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, EtcdMemberState};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::kernel::{KernelNote, OrderedMap, Slot, Span};
+use crate::kernel::Span;
 use crate::narration::fact_sentence::format_fact;
 use crate::observe::{Fact, FactId, FactKind, describe_fact, is_system_pod};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::DisruptionText;
-use crate::wire::etcd::{EtcdRequest, MemberChange};
-use crate::wire::observer_notes::{RaftNote, RaftRole};
 use crate::wire::recorded_command::{CommandVerb, RecordedCommand};
 use crate::wire::{FaultKind, Note};
 
@@ -26,26 +23,8 @@ use super::past_state::{end_of_facts, facts_before, object_at, workload_name};
 const DISRUPTION_AGE_MAX: Span = Span::mins(2);
 /// The headline examines at most this many of the latest disruptions.
 const DISRUPTIONS_MAX: usize = 8;
-/// The reason with which the taint eviction controller marks a pod. The log reports its Event instead.
+/// The reason with which the taint eviction controller marks a pod.
 const TAINT_EVICTION: &str = "DeletionByTaintManager";
-
-/// The log line for a fact that disrupts a pod or costs etcd its quorum.
-pub(super) fn describe_disruption(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<String> {
-    if let Some((pod, reason)) = disrupted_pod(fact).filter(|(_, reason)| *reason != TAINT_EVICTION)
-    {
-        return describe_pod(cx, id, pod, reason);
-    }
-    let FactKind::Noted(note) = &fact.what else { return None };
-    if let Note::Kernel(KernelNote::Crashed(slot) | KernelNote::Paused(slot)) = note {
-        describe_lost_quorum(cx, id, *slot)
-    } else if let Note::Raft(RaftNote::Role { role: RaftRole::Follower, leader: 0, term, .. }) =
-        note
-    {
-        describe_step_down(cx, id, fact.actor, *term)
-    } else {
-        None
-    }
-}
 
 /// The application pod that a fact begins to stop, with the reason of its `DisruptionTarget` condition.
 fn disrupted_pod(fact: &Fact) -> Option<(&Pod, &str)> {
@@ -94,57 +73,6 @@ fn is_drained(cx: &ViewContext<'_>, id: FactId, pod: &Pod) -> bool {
     };
     object.and_then(|object| object.as_kind::<Node>()).is_some_and(|node| node.spec.unschedulable)
         && commands_before(cx, id).any(is_drain)
-}
-
-/// Whether etcd's membership may differ from the plan's. The facts do not say who votes then.
-fn has_changed_members(cx: &ViewContext<'_>, id: FactId) -> bool {
-    commands_before(cx, id).any(|command| {
-        matches!(
-            command.etcd_request(),
-            Some(EtcdRequest::Member(MemberChange::Add { .. } | MemberChange::Remove(_)))
-        )
-    })
-}
-
-/// Reports the stop of the member with which fewer than a majority are running.
-fn describe_lost_quorum(cx: &ViewContext<'_>, id: FactId, member: Slot) -> Option<String> {
-    let is_member = |slot: Slot| matches!(cx.seen.directory.role(slot), Some(ActorRole::Etcd(_)));
-    if !is_member(member) || has_changed_members(cx, id) {
-        return None;
-    }
-    let mut was_down: OrderedMap<Slot, bool> = OrderedMap::new();
-    for (_, fact) in facts_before(cx, id) {
-        let FactKind::Noted(Note::Kernel(note)) = &fact.what else { continue };
-        let (slot, is_down) = match *note {
-            KernelNote::Crashed(slot) | KernelNote::Paused(slot) => (slot, true),
-            KernelNote::Restarted(slot) | KernelNote::Resumed(slot) => (slot, false),
-            KernelNote::Lost { .. } | KernelNote::Held { .. } => continue,
-        };
-        if is_member(slot) {
-            was_down.entry(slot).or_insert(is_down);
-        }
-    }
-    let all = cx.seen.directory.counts().etcd_members as usize;
-    let alive = all.checked_sub(was_down.values().filter(|is_down| **is_down).count() + 1)?;
-    let args = [("alive", alive.to_string()), ("all", all.to_string())];
-    (alive == all / 2 && was_down.get(&member) != Some(&true))
-        .then(|| DisruptionText::QuorumLost.fill(cx.lang, &args))
-}
-
-/// Reports a leader that became a follower in its own term without a restart, which is the effect of CheckQuorum.
-fn describe_step_down(cx: &ViewContext<'_>, id: FactId, member: Slot, term: u64) -> Option<String> {
-    let was_leader = facts_before(cx, id).find_map(|(_, fact)| match &fact.what {
-        FactKind::Noted(Note::Raft(RaftNote::Role { role, term: earlier, .. }))
-            if fact.actor == member =>
-        {
-            Some(*role == RaftRole::Leader && *earlier == term)
-        }
-        FactKind::Noted(Note::Kernel(KernelNote::Crashed(slot))) if *slot == member => Some(false),
-        FactKind::Noted(_) | FactKind::Changed(_) => None,
-    })?;
-    let name = [("name", cx.seen.directory.name(member))];
-    (was_leader && !has_changed_members(cx, id))
-        .then(|| DisruptionText::SteppedDown.fill(cx.lang, &name))
 }
 
 /// A sentence for the headline about a machine that is shutting down, or an etcd member that was stopped

@@ -6,11 +6,13 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence::{format_fact, object_name};
 use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind};
+use crate::scenario::steps::Action;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLogText;
 use crate::ui_texts::dashboard::views::last_step_sentences::{ActorNameText, StepDescriptionText};
 use crate::ui_texts::{Key as _, Lang};
-use crate::wire::Note;
+use crate::wire::{FaultKind, Note};
 
-use super::{message_sentences, recent_events};
+use super::message_sentences;
 
 /// Describes the step that led to the current state. Returns an empty string if nothing happened at this
 /// instant.
@@ -51,7 +53,7 @@ fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
         };
         if entry.what == "fault" {
             // Report the machine's fault instead of each process that stopped with it.
-            found = Some(recent_events::describe_fault(cx, (id, fact), entry));
+            found = Some(describe_fault(cx, (id, fact), entry));
             break;
         }
         found = Some(
@@ -63,6 +65,40 @@ fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
     }
     let text = capitalize_sentence(&found?, cx.lang);
     Some(if text.ends_with('.') { text } else { text + "." })
+}
+
+/// Describes a fault in one sentence. A partition's description is long, so the scenario's note replaces it
+/// if the note is in the user's language.
+fn describe_fault(
+    cx: &ViewContext<'_>,
+    (id, fact): (FactId, &Fact),
+    fields: &FactFields,
+) -> String {
+    let is_long = matches!(fields.fault, Some((FaultKind::Partition, _))) && cx.lang == Lang::Tr;
+    if is_long && let Some(note) = partition_note(cx, id, fact) {
+        return note.to_owned();
+    }
+    let text = format_fact(fields, cx.lang).1;
+    text.strip_prefix(&format!("{}: ", PictureLogText::Fault.text(cx.lang)))
+        .unwrap_or(&text)
+        .to_owned()
+}
+
+/// Returns the note of the scenario step that began a partition. If several partitions begin at
+/// once, the facts of the scenario's steps come first and in step order, so the fact's position
+/// identifies its step.
+fn partition_note<'s>(cx: &ViewContext<'s>, id: FactId, fact: &Fact) -> Option<&'s str> {
+    let before = (0..id.0).rev().map_while(|id| cx.seen.facts.get(FactId(id)));
+    let before = before.take_while(|before| before.at == fact.at);
+    let is_same_fault = |before: &&Fact| match &before.what {
+        FactKind::Noted(Note::Fault { kind, .. }) => *kind == FaultKind::Partition,
+        FactKind::Noted(_) | FactKind::Changed(_) => false,
+    };
+    let index = before.filter(is_same_fault).count();
+    let steps = cx.run.plan().steps.iter();
+    let mut steps = steps
+        .filter(|step| step.at == fact.at && matches!(step.action.value, Action::Partition(_)));
+    steps.nth(index).map(|step| step.note.as_str()).filter(|note| !note.is_empty())
 }
 
 /// Formats a recorded event as a full sentence. Applies to events that the log displays as a heading followed

@@ -20,9 +20,9 @@
 //! | `last_step_sentence` `message_sentences` | a sentence that describes the last step |
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
 //! | `tables_without_kubernetes` | tables and detail pages for those machines |
-//! | `recent_events` | the latest events |
+//! | `recent_events` | the log of the latest stops |
 //! | `past_state` | objects as they were at an earlier fact |
-//! | `disruptions` | evictions, preemptions, drains, graceful stops and the loss of a quorum |
+//! | `disruptions` | evictions, preemptions, drains and graceful stops |
 
 mod captions;
 mod control_plane_degradation;

@@ -25,6 +25,7 @@ impl UiState {
             run,
             seen: observation,
             known: session.timeline().known().seen().unwrap_or(observation),
+            stops: session.lecture.stops(),
             lang,
             ascii: self.display.ascii,
             tier: page_tier(self.display.size),
