@@ -48,6 +48,7 @@ mod shell;
 mod side_by_side;
 #[path = "../common/size.rs"]
 pub mod size;
+mod slides;
 mod storm;
 mod story;
 mod subfolders;

@@ -14,6 +14,7 @@
 //! | `page_html` | expands directives to HTML: widgets, listings, quizzes, worksheets |
 //! | `languages` | the English edition; numbers in Turkish and English prose |
 //! | `site` | the mdBook build, the search, the workbench and a localhost server |
+//! | `slides` | a lecture as one HTML file |
 //!
 //! Verification does not need mdBook: `tests/course/book.rs` and `prova book check` work in any build.
 
@@ -40,6 +41,7 @@ mod loading;
 mod page_html;
 mod scenario_runs;
 mod site;
+pub mod slides;
 
 // Re-export these modules so that their public paths do not depend on the folder layout.
 pub use checks::own_chapter_check::{ChapterFindings, check_own_chapter};

@@ -91,7 +91,7 @@ pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::{LineEditor, MAX_HISTORY_ENTRIES};
 pub use status::{Status, last_job_turn};
 pub use steps::parse_typed_step;
-pub use typed_command::kubectl_text;
+pub use typed_command::{kubectl_text, values_of_secret};
 
 /// The virtual time between two polls of a command that waits for the cluster.
 const POLL_INTERVAL: Span = Span::millis(50);

@@ -59,18 +59,31 @@ fn shorten(line: &str) -> String {
     }
 }
 
-/// The values of the cluster's Secrets, both encoded and decoded.
+/// The values of a Secret that are worth hiding, both encoded and decoded.
+pub fn values_of_secret(secret: &Secret) -> Vec<String> {
+    let is_secret =
+        |value: &str| value.len() >= MIN_SECRET_BYTES && !["true", "false"].contains(&value);
+    let mut values = Vec::new();
+    for (_, encoded) in secret.data.iter() {
+        let bytes = base64::decode_wrapped(encoded).unwrap_or_default();
+        let decoded = String::from_utf8_lossy(&bytes).trim().to_owned();
+        if is_secret(&decoded) {
+            values.extend([encoded.to_string(), decoded]);
+        }
+    }
+    // Only a manifest has these, because the API server moves them to `data`.
+    let plain = secret.string_data.iter().map(|(_, value)| value.trim());
+    values.extend(plain.filter(|value| is_secret(value)).map(str::to_owned));
+    values
+}
+
+/// The values of the cluster's Secrets.
 fn secret_values(run: &Run) -> Vec<String> {
     let mut values = Vec::new();
     for object in run.sim().world().stored(Kind::Secret) {
-        let Some(secret) = object.as_kind::<Secret>() else { continue };
-        for (_, encoded) in secret.data.iter() {
-            let bytes = base64::decode_wrapped(encoded).unwrap_or_default();
-            let decoded = String::from_utf8_lossy(&bytes).trim().to_owned();
-            if decoded.len() >= MIN_SECRET_BYTES && !["true", "false"].contains(&&*decoded) {
-                values.extend([encoded.to_string(), decoded]);
-            }
-        }
+        values.extend(
+            object.as_kind::<Secret>().into_iter().flat_map(|secret| values_of_secret(secret)),
+        );
     }
     // A value that contains another one must be replaced first.
     values.sort_unstable_by_key(|value| std::cmp::Reverse(value.len()));

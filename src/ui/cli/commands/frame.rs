@@ -1,5 +1,8 @@
 //! `prova frame`: renders a dashboard screen without a terminal, as plain text, coloured text, SVG
-//! or sentences.
+//! or sentences, or a whole lecture as slides.
+
+mod note_images;
+mod slides;
 
 use clap::ArgMatches;
 
@@ -50,17 +53,23 @@ enum FrameFormat {
     Animation,
     /// Output as plain sentences that are suitable for a screen reader.
     Plain,
+    /// One HTML file with a slide for each stop of the run.
+    Slides,
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let format =
-        option(lang, ("form", "bicim"), "text|ansi|svg|animation|plain", HelpText::FrameForm)
-            .value_parser(possible_values(
-                lang,
-                &["text", "ansi", "svg", "animation", "plain"],
-                &["metin", "duz"],
-            ))
-            .hide_possible_values(true);
+    let format = option(
+        lang,
+        ("form", "bicim"),
+        "text|ansi|svg|animation|plain|slides",
+        HelpText::FrameForm,
+    )
+    .value_parser(possible_values(
+        lang,
+        &["text", "ansi", "svg", "animation", "plain", "slides"],
+        &["metin", "duz", "slayt"],
+    ))
+    .hide_possible_values(true);
     subcommand(lang, names, HelpText::Frame, "[DOSYA…]")
         .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .args(shared_options::input_args(lang))
@@ -91,8 +100,12 @@ fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
         Some("svg") => FrameFormat::Svg,
         Some("animation") => FrameFormat::Animation,
         Some("plain" | "duz") => FrameFormat::Plain,
+        Some("slides" | "slayt") => FrameFormat::Slides,
         _ => FrameFormat::Text,
     };
+    if format == FrameFormat::Slides {
+        slides::check_options(matches, &dashboard, lang)?;
+    }
     let mut keys = shared_options::string_value(matches, "keys").unwrap_or_default();
     if let Some(view) = shared_options::string_value(matches, "view") {
         let index = find_view(&view).ok_or_else(|| {
@@ -116,6 +129,9 @@ fn parse_size(text: &str) -> Option<(u16, u16)> {
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     match parse(matches, screen.lang) {
+        Ok(args) if args.format == FrameFormat::Slides => {
+            slides::print_slides(args.dashboard, screen)
+        }
         Ok(args) => print_frame(&args, screen),
         Err(message) => {
             screen.error(&format!("{}: {message}", CliMessage::Error.text(screen.lang)));
@@ -185,7 +201,7 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
         }
         FrameFormat::Svg => screen.write(&export_svg(&content, theme)),
         FrameFormat::Animation => screen.write(&export_animation(&screens, theme)),
-        FrameFormat::Plain => {
+        FrameFormat::Plain | FrameFormat::Slides => {
             numbered_sentences(&content).iter().for_each(|sentence| screen.write_line(sentence))
         }
     }
