@@ -150,7 +150,7 @@ fn change_that_stalls_is_told_without_an_outcome() {
         (at: "30s", do: crash(scheduler(1))), (at: "40s", do: scale("deployment/web", 3)),
     ]"#;
     let entries = web_timeline("stalled", "", fields);
-    assert_entries(&entries[2..], &["❯ kubectl scale", "▲ web: 1 pod created, but not ready"]);
+    assert_entries(&entries[2..], &["❯ kubectl scale", "▲ web: 1 new pod is not ready"]);
 }
 
 #[test]
@@ -261,4 +261,79 @@ fn note_stands_under_its_own_step_among_those_of_an_instant() {
         let entry = entries.iter().find_map(|entry| entry.strip_suffix(note));
         assert!(entry.is_some_and(|entry| entry.contains(step)), "{entries:#?}");
     }
+}
+
+#[test]
+fn change_that_resumes_after_a_stall_is_told_without_a_length() {
+    let fields = r#"until: "5m", steps: [
+        (at: "30s", do: crash(scheduler(1), for: "150s")), (at: "40s", do: scale("deployment/web", 3)),
+    ]"#;
+    let entries = web_timeline("resumed", "", fields).join("\n");
+    assert!(entries.contains("web: 2 → 3 pods, all ready"), "{entries}");
+}
+
+#[test]
+fn warning_whose_events_are_rate_limited_has_no_end() {
+    let run = |name: &str, lasting: &str| {
+        let probe = "readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 5, failureThreshold: 99}";
+        let fields = format!(
+            r#"until: "6m", steps: [(at: "60s", do: not_ready("deployment/web", for: "{lasting}"))]"#
+        );
+        let output = run_web(name, (probe, &fields), &["--lang", "en"]);
+        let warning = output.lines().find(|line| line.contains("probe failed")).expect(&output);
+        (warning.contains('–'), timeline(&output).join("\n").contains("at least"))
+    };
+    assert_eq!(run("short-failure", "30s"), (true, false));
+    assert_eq!(run("long-failure", "280s"), (false, true));
+}
+
+#[test]
+fn number_in_an_expectation_is_not_told_as_the_number_of_pods() {
+    let fields =
+        r#"until: "1m", expect: [eventually(that: ready("deployment/web", 4), within: "40s")]"#;
+    assert_has(&run_web("expected-count", ("", fields), &["--lang", "en"]), &["seen: 2 ready (at"]);
+}
+
+#[test]
+fn rounds_without_a_winner_cover_the_terms_of_an_isolated_member() {
+    let scenario = r#"(title: "t", until: "5m",
+        cluster: (control_planes: 0, etcd: 3, nodes: [],
+            settings: {"heartbeat-interval": "3000", "election-timeout": "15000", "pre-vote": "false"}),
+        steps: [
+            (at: "45s", do: etcdctl("move-leader 1"), note: "[may miss]"),
+            (at: "1m", do: partition([etcd(3)], [etcd(1), etcd(2)], for: "90s")),
+            (at: "70s", do: etcdctl("put a 1 --endpoints=etcd-1")),
+        ])"#;
+    let dir = dir_with_file("story-lost-rounds", "a.ron", scenario);
+    let terms = |text: &str, pattern: &str| -> Vec<u64> {
+        let pattern = regex_lite::Regex::new(pattern).unwrap();
+        pattern.captures_iter(text).map(|found| found[1].parse().unwrap()).collect()
+    };
+    for seed in ["1", "2", "3", "4", "5", "6"] {
+        let run = |options: &[&str]| {
+            let args = [&["run", "a.ron", "--lang", "en", "--seed", seed], options].concat();
+            stdout_text(&prova(&args, &dir)).split_whitespace().collect::<Vec<_>>().join(" ")
+        };
+        let (story, events) = (run(&[]), run(&["-v"]));
+        let won = terms(&events, r"elected leader of etcd \(term (\d+)");
+        let campaigns = terms(&events, r"became a candidate \(term (\d+)").into_iter();
+        let lost = campaigns.filter(|term| !won.contains(term)).max();
+        let told = terms(&story, r"without a majority \(term (?:\d+–)?(\d+)").into_iter().max();
+        assert!(lost.is_some() && told >= lost, "seed {seed}: {lost:?}\n{story}");
+    }
+}
+
+#[test]
+fn eviction_by_a_taint_that_no_pod_tolerates_is_not_told_as_an_expired_toleration() {
+    let source =
+        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/node-failure.ron"));
+    let taint = r#"steps: [(at: "130s", do: taint("n2", "node.kubernetes.io/out-of-service", effect: NoExecute)),"#;
+    let manifests = concat!("\"", env!("CARGO_MANIFEST_DIR"), "/scenarios/manifests/");
+    let scenario = source.unwrap().replace("steps: [", taint).replace("\"manifests/", manifests);
+    let dir = dir_with_file("story-own-taint", "a.ron", &scenario);
+    let output = stdout_text(&prova(&["run", "a.ron", "--until", "200s", "--lang", "tr"], &dir));
+    let entries = output.lines().skip_while(|line| !line.contains("out-of-service"));
+    let entries: Vec<&str> = entries.take_while(|line| !line.is_empty()).collect();
+    let entries = entries.join("\n").to_lowercase();
+    assert!(entries.contains("tahliye") && !entries.contains("tolerans"), "{output}");
 }

@@ -1,6 +1,7 @@
 //! Intervenes in the three main scenarios, and holds the headlines of the map and the chart against the
-//! simulated world. No predicate reads the diagnosis.
+//! simulated world. No predicate reads the diagnosis. It also presses `w`, and checks where each chain leads.
 
+mod chains;
 mod chart;
 mod map;
 mod world;
@@ -125,14 +126,30 @@ fn headline(intervened: &mut Intervened, key: &str) -> String {
 #[test]
 fn headlines_hold_after_random_interventions() {
     let (mut checker, mut scenarios) = (Checker::new(), BTreeSet::new());
+    let (mut chains, mut repairs) = (chains::ChainChecker::default(), 0);
     for case in 0..size::cases(6, 300) {
         let mut intervened = Intervened::generate(case);
         scenarios.insert(intervened.scenario);
+        let end = intervened.run().plan().until;
+        // Every second case of each scenario goes on with a repair.
+        let repair_at = intervened.run().now() + Span::secs(8 + case % 50);
+        if case % 2 == 1 && repair_at < end {
+            intervened.go_to(repair_at);
+            repairs += usize::from(intervened.repair(case));
+        }
         let start = intervened.run().now();
-        for delay in DELAYS {
-            checker.check(&mut intervened, start + Span::secs(delay));
+        for (index, delay) in (0..).zip(DELAYS) {
+            let at = start + Span::secs(delay);
+            if at < end {
+                intervened.go_to(at);
+                // Replays are slow, so each case waits for them only once.
+                chains.check(&mut intervened, index == case % 4);
+            }
+            checker.check(&mut intervened, at);
         }
     }
+    assert!(repairs > 0 && chains.checked_cards > 0, "{repairs} repairs, {chains:?}");
+    assert!(chains.failures.is_empty(), "{}", chains.failures.join("\n"));
     assert!(scenarios.len() == 3 && checker.shown.len() > 10, "{:?}", checker.shown);
     assert!(checker.failures.is_empty(), "{}", checker.failures.join("\n"));
 }
@@ -154,4 +171,31 @@ fn every_claim_is_shown_and_holds_after_a_scripted_intervention() {
     let patterns = checker.claims.iter().map(|(_, _, (pattern, _))| pattern);
     let unseen: Vec<_> = patterns.filter(|pattern| !checker.shown.contains(*pattern)).collect();
     assert!(unseen.is_empty(), "no screen shows {unseen:#?}");
+}
+
+#[test]
+fn chain_of_a_problem_never_leads_to_the_repair_that_it_waits_for() {
+    let scripts: [Script; 3] = [
+        ("node-failure", &[(200, "do recover(node(\"n2\"))")], &[201, 204, 212]),
+        (
+            "node-failure",
+            &[(430, "do recover(node(\"n2\"))"), (450, "do restart(\"deployment/database\")")],
+            &[500],
+        ),
+        (
+            "scale-up",
+            &[(60, "do crash(controller_manager(1))"), (120, "do recover(controller_manager(1))")],
+            &[125],
+        ),
+    ];
+    let mut chains = chains::ChainChecker::default();
+    for (scenario, lines, samples) in scripts {
+        let mut intervened = crate::map_log::play(scenario, lines, samples[0]);
+        for second in samples {
+            intervened.go_to(SimTime::from_secs(*second));
+            chains.check(&mut intervened, false);
+        }
+    }
+    assert!(chains.checked_cards > 0, "{chains:?}");
+    assert!(chains.failures.is_empty(), "{}", chains.failures.join("\n"));
 }

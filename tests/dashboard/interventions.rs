@@ -108,6 +108,22 @@ impl Intervened {
         intervened
     }
 
+    /// Ends one of the faults or cordons that last at the cursor. Returns `false` if there is none.
+    pub(crate) fn repair(&mut self, case: u64) -> bool {
+        let mut rng = ChaCha8Rng::seed_from_u64(size::seed() * 1_000_000 + case);
+        let mut repairs = offered_steps(self).concat();
+        let can_heal = self.run().active_faults().can_be_healed();
+        repairs.retain(|step| {
+            ["recover(", "resume(", "uncordon("].iter().any(|verb| step.starts_with(verb))
+                || can_heal && step.starts_with("heal(")
+        });
+        if repairs.is_empty() {
+            return false;
+        }
+        self.enter(&format!("do {}", pick(&mut rng, &repairs)));
+        true
+    }
+
     /// The run at the cursor.
     pub(crate) fn run(&self) -> &Run {
         self.app.timeline().expect("an open scenario").1.run()
@@ -140,6 +156,13 @@ fn pick<'a, T>(rng: &mut ChaCha8Rng, items: &'a [T]) -> &'a T {
 
 /// An entry from the menu of a node, a Deployment, a pod or a process. Each of these groups is equally likely.
 fn offered_action(intervened: &Intervened, rng: &mut ChaCha8Rng) -> String {
+    let groups = offered_steps(intervened);
+    let group = pick(rng, &groups);
+    format!("do {}", pick(rng, group))
+}
+
+/// The steps in the menus of the nodes, the Deployments, the pods and the processes. Empty groups are left out.
+fn offered_steps(intervened: &Intervened) -> Vec<Vec<String>> {
     let seen = intervened.run().seen().expect("an observation");
     let objects = |kind: Kind| -> Vec<Target> {
         let keys = seen.model.all(kind).map(|object| object.key());
@@ -153,8 +176,5 @@ fn offered_action(intervened: &Intervened, rng: &mut ChaCha8Rng) -> String {
         offers.map(|(_, step, _)| step).collect()
     };
     let groups = [objects(Kind::Node), objects(Kind::Deployment), objects(Kind::Pod), processes];
-    let groups: Vec<Vec<String>> =
-        groups.into_iter().map(steps).filter(|steps| !steps.is_empty()).collect();
-    let group = pick(rng, &groups);
-    format!("do {}", pick(rng, group))
+    groups.into_iter().map(steps).filter(|steps| !steps.is_empty()).collect()
 }

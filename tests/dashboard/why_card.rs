@@ -104,3 +104,18 @@ fn wait_of_a_standby_follows_the_edited_lease() {
         "{text}"
     );
 }
+
+#[test]
+fn losses_after_a_restore_are_not_blamed_on_an_earlier_scale_up_alone() {
+    let restore = r#"do snapshot_restore("b", bump_revision: 1000000000)"#;
+    let lines = [(50, r#"do snapshot_save("b")"#), (130, restore)];
+    let causes = causes(&read(&mut play("leader-election", &lines, 179).app, "w"));
+    assert!(causes.contains("snapshot restore"), "{causes}");
+}
+
+#[test]
+fn step_of_a_cause_line_is_not_repeated_as_a_chain() {
+    let lines = read(&mut play("leader-election", &[(30, "do crash(apiserver(1))")], 33).app, "w");
+    assert!(causes(&lines).contains("at 30"), "{lines:#?}");
+    assert!(lines.iter().all(|line| !line.contains("What led to it")), "{lines:#?}");
+}

@@ -15,7 +15,7 @@ crate::texts! {
             en: "{subject}: {pods} pod(s) replaced ({from} → {to}), ready after {span}",
         },
         PodsRemoved { tr: "{subject}: {removed} pod siliniyor ({from})", en: "{subject}: {removed} pod(s) terminating ({from})" },
-        PodsStarting { tr: "{subject}: {starting} pod yaratıldı, ama hazır değil", en: "{subject}: {starting} pod(s) created, but not ready" },
+        PodsStarting { tr: "{subject}: {starting} yeni pod hazır değil", en: "{subject}: {starting} new pod(s) (is|are) not ready" },
         PodsMissing { tr: "{subject}: istenen {wanted} poddan {ready:possessive} hazır ¦ wanted=1 ready=0: {subject}: istenen tek pod hazır değil ¦ ready=0: {subject}: istenen {wanted} podun hiçbiri hazır değil", en: "{subject}: {ready} of {wanted} wanted pod(s) ready" },
         Scaled { tr: "{subject}: {before} → {wanted} pod", en: "{subject}: {before} → {wanted} pod(s)" },
         ScaledReady { tr: "{subject}: {before} → {wanted} pod; hepsi {span} içinde hazır oldu", en: "{subject}: {before} → {wanted} pod(s), ready after {span}" },
@@ -55,6 +55,7 @@ crate::texts! {
         Endpoints { tr: "hazır uçlar: {names}", en: "ready endpoints: {names}" },
         Likewise { tr: "aynı durumda: {names}", en: "likewise {names}" },
         Times { tr: "{text} ({count} kez)", en: "{text} ({count} times)" },
+        AtLeastTimes { tr: "{text} (bu andan başlayarak en az {count} kez)", en: "{text} (at least {count} times from then on)" },
     }
 }
 

@@ -154,10 +154,10 @@ impl InvestigationResult {
         self.causes.lines(earlier.problem.as_slice(), false, run, lang)
     }
 
-    /// Corrects an explanation's causal chain if it contradicts the replay results.
-    pub fn correct_chain(&self, explanation: &mut Explanation, run: &Run, lang: Lang) {
+    /// Removes an explanation's causal chain if it contradicts the replay results.
+    pub fn correct_chain(&self, explanation: &mut Explanation, run: &Run) {
         if let Some(problem) = Problem::of_explanation(run, &self.subject, explanation) {
-            self.causes.correct_chain(explanation, &problem, run, lang);
+            self.causes.correct_chain(explanation, &problem, run);
         }
     }
 }

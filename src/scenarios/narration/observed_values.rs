@@ -2,6 +2,8 @@
 
 use crate::kernel::SimTime;
 use crate::runner::{ObservedRequests, ObservedValue, ReplicaCount};
+use crate::scenario::expect::Expectation;
+use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::ObservationText;
 use crate::simulation_texts::{Key as _, Lang, localize_decimal};
@@ -14,8 +16,42 @@ crate::simulation_texts::texts! {
     }
 }
 
+crate::simulation_texts::texts! {
+    enum CountText {
+        Ready { tr: "{have} hazır", en: "{have} ready" },
+        Available { tr: "{have} kullanılabilir", en: "{have} available" },
+    }
+}
+
+/// Describes what an expectation observed. A number of replicas that it states itself is left out, because "2 ready
+/// of 4" would claim that there are four pods.
+pub fn describe_observed(expectation: &Expectation, value: &ObservedValue, lang: Lang) -> String {
+    let mut stated = Vec::new();
+    if let Expectation::Always(spec) | Expectation::Never(spec) = expectation {
+        collect_stated_replicas(&spec.that, &mut stated);
+    } else if let Expectation::Eventually(spec) | Expectation::Settles(spec) = expectation {
+        collect_stated_replicas(&spec.that, &mut stated);
+    }
+    describe(value, &stated, lang)
+}
+
+fn collect_stated_replicas(predicate: &Predicate, stated: &mut Vec<i64>) {
+    if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
+        stated.extend(spec.replicas.map(i64::from));
+    } else if let Predicate::All(parts) | Predicate::Any(parts) = predicate {
+        parts.iter().for_each(|part| collect_stated_replicas(part, stated));
+    } else if let Predicate::Not(part) = predicate {
+        collect_stated_replicas(part, stated);
+    }
+}
+
 /// Converts an observed value to a localized sentence.
 pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
+    describe(value, &[], lang)
+}
+
+/// `stated` are the numbers of replicas that come from the expectation, and not from an object's spec.
+fn describe(value: &ObservedValue, stated: &[i64], lang: Lang) -> String {
     let plain = |key: ObservationText| key.text(lang).to_owned();
     let counted =
         |key: ObservationText, count: u64| key.fill(lang, &[("count", format_count(lang, count))]);
@@ -30,6 +66,12 @@ pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
         ObservedValue::Taints(keys) if keys.is_empty() => plain(ObservationText::NoTaints),
         ObservedValue::Taints(keys) => {
             ObservationText::Taints.fill(lang, &[("names", keys.join(", "))])
+        }
+        ObservedValue::Ready(count) if stated.contains(&count.desired) => {
+            CountText::Ready.fill(lang, &[("have", count.actual.to_string())])
+        }
+        ObservedValue::Available(count) if stated.contains(&count.desired) => {
+            CountText::Available.fill(lang, &[("have", count.actual.to_string())])
         }
         ObservedValue::Ready(count) => describe_replicas(ObservationText::Ready, *count, lang),
         ObservedValue::Available(count) => {
@@ -54,12 +96,14 @@ pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
             ObservationText::Order.fill(lang, &args)
         }
         ObservedValue::Requests(requests) => describe_requests(requests, true, lang),
-        ObservedValue::OfObject(name, value) => with_subject(name, value, lang),
+        ObservedValue::OfObject(name, value) => with_subject(name, describe(value, stated, lang)),
         // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to its subject.
-        ObservedValue::OfOperand(label, value) => with_subject(&label.subject, value, lang),
+        ObservedValue::OfOperand(label, value) => {
+            with_subject(&label.subject, describe(value, stated, lang))
+        }
         ObservedValue::Alternatives(values) => {
             let texts: Vec<String> =
-                values.iter().map(|value| describe_value(value, lang)).collect();
+                values.iter().map(|value| describe(value, stated, lang)).collect();
             texts.join("; ")
         }
         // These read the same in both languages, as the output of kubectl does.
@@ -83,8 +127,7 @@ pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
     }
 }
 
-fn with_subject(subject: &str, value: &ObservedValue, lang: Lang) -> String {
-    let text = describe_value(value, lang);
+fn with_subject(subject: &str, text: String) -> String {
     if subject.is_empty() { text } else { format!("{subject}: {text}") }
 }
 

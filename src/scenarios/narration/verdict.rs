@@ -127,18 +127,17 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
 fn cause_text(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -> String {
     match cause {
         VerdictCause::Expectation(number) => {
-            let title = run
-                .plan()
-                .expect
-                .get(*number)
-                .map(|expected| expectations::title(&expected.value, lang));
-            let title = title.unwrap_or_default();
+            let Some(expected) = run.plan().expect.get(*number) else { return String::new() };
+            let title = expectations::title(&expected.value, lang);
             let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.get(*number) else {
                 return title;
             };
             let args = [
                 ("what", title),
-                ("seen", observed_values::describe_value(&failure.observed, lang)),
+                (
+                    "seen",
+                    observed_values::describe_observed(&expected.value, &failure.observed, lang),
+                ),
             ];
             VerdictStatusText::NotMet.fill(lang, &args)
         }

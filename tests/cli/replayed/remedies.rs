@@ -288,3 +288,29 @@ fn remedy_is_for_the_service_at_which_the_requests_were_lost() {
         Scenario::new("tiers", objects.concat(), fields).step(60, r#"restart("deployment/back")"#);
     assert_best_passes(&scenario, &["deployment/back a preStop hook"]);
 }
+
+#[test]
+fn pending_pod_gets_no_hook_for_the_requests_that_an_earlier_rollout_lost() {
+    let probe = json!({"readinessProbe": {"tcpSocket": {"port": 80}}});
+    let objects = vec![deployment("web", &probe), service("web", "web", 80)];
+    let fields = r#"until: "2m", traffic: [(name: "users", service: "web", rate: constant(40), start: "45s")],
+        expect: [eventually(that: ready("deployment/web"))]"#;
+    let scenario = Scenario::new("pending-hook", objects, fields)
+        .step(60, r#"restart("deployment/web")"#)
+        .step(100, r#"crash(scheduler(1))"#)
+        .step(101, r#"scale("deployment/web", 5)"#);
+    assert!(scenario.text(&["explain", "users"]).contains("a preStop hook that"));
+    let text = scenario.text(&["explain", "pod/web"]);
+    assert!(text.contains("no scheduler leads") && !text.contains("a preStop hook that"), "{text}");
+}
+
+#[test]
+fn run_that_passes_is_not_said_to_need_a_change_to_pass() {
+    let fields = format!(
+        r#"until: "3m", cluster: (nodes: [(name: "n", count: 1)]), {TRAFFIC}, expect: [requests(lost_at_least: 1)]"#
+    );
+    let scenario = Scenario::new("passing", shop(&json!({})), &fields).step(60, r#"drain("n1")"#);
+    assert_eq!(scenario.json(&["run"])["status"], "passed");
+    let text = scenario.text(&["explain"]);
+    assert!(text.contains("none saves requests") && !text.contains("run pass"), "{text}");
+}

@@ -17,10 +17,12 @@ mod episodes;
 mod faults;
 mod load_generators;
 mod machines;
+mod origins;
 mod overload;
 mod reasons;
 mod roots;
 mod waits;
+mod writers;
 
 use std::sync::Arc;
 

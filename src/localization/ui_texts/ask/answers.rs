@@ -437,6 +437,7 @@ crate::texts! {
         WithTotal { tr: "{effect} (bütün istemcilerde {before} yerine {after})", en: "{effect} (all clients: {after} instead of {before})" },
         Repairs { tr: "{object} düzeliyor", en: "this repairs {object}" },
         NothingHelps { tr: "{count} değişiklik denendi; hiçbiri koşuyu geçirmiyor ya da istek kaybını azaltmıyor.", en: "{count} change(s) (was|were) tried, and none makes the whole run pass or saves requests." },
+        NothingSaves { tr: "{count} değişiklik denendi; hiçbiri istek kaybını azaltmıyor.", en: "{count} change(s) (was|were) tried, and none saves requests." },
         NothingSolves { tr: "{count} değişiklik denendi; hiçbiri bu sorunu gidermiyor.", en: "{count} change(s) (was|were) tried, and none solves this problem." },
         SearchLimited { tr: "Bu koşu, olası değişikliklerin hepsini denemek için fazla büyük.", en: "This run is too large to try every possible change." },
         Reverted {

@@ -64,6 +64,14 @@ impl Candidate {
     pub(super) fn is_correction(&self) -> bool {
         self.priority == Priority::Correction
     }
+
+    /// Whether the change adds a hook or a probe, which takes effect only in a pod that has started.
+    pub(super) fn needs_running_pod(&self) -> bool {
+        self.alternatives.iter().filter_map(Change::command).any(|(_, remedy)| {
+            matches!(remedy, ProposedRemedy::PreStop { .. })
+                || matches!(remedy, ProposedRemedy::SetField { pointer, .. } if pointer.ends_with("/readinessProbe"))
+        })
+    }
 }
 
 impl Change {

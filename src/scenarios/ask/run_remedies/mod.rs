@@ -61,6 +61,8 @@ impl Reading {
 pub(super) struct RemedySearch {
     subject: Subject,
     scope: Scope,
+    /// Whether the question is about a pod that has not started.
+    is_about_pending_pod: bool,
     /// The measurement of the unchanged run, once it is known.
     baseline: Option<Measurement>,
     /// The candidates, once they are known.
@@ -74,6 +76,7 @@ impl RemedySearch {
     /// Prepares the search for changes that help `subject`. They are evaluated over the whole run, even if
     /// `run` has not finished.
     pub(super) fn new(run: &Run, subject: Subject) -> RemedySearch {
+        let is_about_pending_pod = scope::is_about_pending_pod(run, &subject);
         // Use the owner: pods differ in a replay, and this pod may not exist when the problem begins.
         let subject = if let Subject::Object(kind, key) = subject {
             let (kind, key) = top_level_owner(run, (kind, key));
@@ -85,6 +88,7 @@ impl RemedySearch {
         RemedySearch {
             subject,
             scope,
+            is_about_pending_pod,
             baseline: None,
             candidates: None,
             replays: Replays::new(run),
@@ -148,6 +152,7 @@ impl RemedySearch {
         } else {
             reading = self.replays.result(&Variation::default(), moments, &examine)?;
         }
+        reading.candidates.retain(|one| !(self.is_about_pending_pod && one.needs_running_pod()));
         reading.candidates.stable_sort_by_key(|candidate| candidate.priority);
         reading.candidates.truncate(MAX_CANDIDATES);
         Ok(self.candidates.insert(reading.candidates).clone())
@@ -155,6 +160,7 @@ impl RemedySearch {
 
     fn search(&mut self, found: &mut Remedies) -> Result<(), Interruption> {
         let baseline = self.find_baseline()?;
+        found.has_failed = baseline.has_failed();
         if !baseline.needs_remedy() {
             return Ok(());
         } else if !self.replays.can_afford(2) {

@@ -51,6 +51,8 @@ pub struct Remedies {
     pub is_limited: bool,
     /// Whether the changes had to improve one client or object, and not the whole run.
     pub(super) has_subject: bool,
+    /// Whether the unchanged run fails.
+    pub(super) has_failed: bool,
 }
 
 impl Remedy {
@@ -171,8 +173,11 @@ impl Remedies {
         if self.is_limited {
             return Some(RemedyText::SearchLimited.text(lang).to_owned());
         }
-        let key =
-            if self.has_subject { RemedyText::NothingSolves } else { RemedyText::NothingHelps };
+        let key = match (self.has_subject, self.has_failed) {
+            (true, _) => RemedyText::NothingSolves,
+            (false, true) => RemedyText::NothingHelps,
+            (false, false) => RemedyText::NothingSaves,
+        };
         (self.remedies.is_empty() && self.tried > 0)
             .then(|| localize!(lang, key, count = self.tried))
     }

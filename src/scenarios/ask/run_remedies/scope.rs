@@ -1,11 +1,12 @@
 //! The part of a run that a remedy must improve.
 
-use crate::api::{Kind, Object, ObjectKey, Resource as _, Service, Str, gateway};
+use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Resource as _, Service, Str, gateway};
 use crate::ask::survey::WorkloadId;
 use crate::kernel::SimTime;
-use crate::narration::explanation::Subject;
+use crate::narration::explanation::{FindingLevel, Subject, diagnose_object};
 use crate::observe::{FactKind, Observation};
 use crate::runner::Run;
+use crate::ui_texts::Lang;
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 
@@ -26,6 +27,23 @@ fn selects(service: &Object, workload: &Object) -> bool {
     Service::of(service).zip(labels).is_some_and(|(service, labels)| {
         !service.spec.selector.is_empty() && labels.contains_all(&service.spec.selector)
     })
+}
+
+/// Whether a subject is a Pending pod, or an object that such a pod blocks.
+pub(super) fn is_about_pending_pod(run: &Run, subject: &Subject) -> bool {
+    let (Subject::Object(kind, key), Some(observation)) = (subject, run.seen()) else {
+        return false;
+    };
+    let is_pending = |kind: Kind, key: &ObjectKey| {
+        let pod = observation.model.get(kind, key).and_then(Pod::of);
+        pod.is_some_and(|pod| pod.status.phase == PodPhase::Pending)
+    };
+    if is_pending(*kind, key) {
+        return true;
+    }
+    let Some(finding) = diagnose_object(run, (*kind, key), Lang::En) else { return false };
+    let mut objects = finding.path().filter_map(|part| part.object.as_ref());
+    finding.level == FindingLevel::Problem && objects.any(|(kind, key)| is_pending(*kind, key))
 }
 
 impl Scope {

@@ -64,6 +64,13 @@ pub fn describe_decision(
     (lines, cause.and_then(|change| change.fact))
 }
 
+/// Whether a fact is a scaling decision that a change in a client's own load curve set off.
+pub(crate) fn follows_load_curve(run: &Run, id: FactId) -> bool {
+    let Some((scaler, decision)) = decision_behind(run, id) else { return false };
+    let (_, change) = explain_decision(run, scaler, &decision, Lang::En);
+    change.is_some_and(|change| change.fact.is_none())
+}
+
 /// Splits consecutive rescales before each one that another metric decided or a new change set off. Any other
 /// rescale continues the previous one.
 pub(crate) fn split_by_cause<'s, 'd>(

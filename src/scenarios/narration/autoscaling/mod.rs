@@ -27,7 +27,7 @@ mod other_workloads;
 mod sentences;
 
 pub use causes::{decision_behind, describe_decision};
-pub(crate) use causes::{describe_lag, split_by_cause};
+pub(crate) use causes::{describe_lag, follows_load_curve, split_by_cause};
 pub use cpu_ceiling::CpuCeiling;
 pub(crate) use decision::decision_in_status;
 pub use decision::{ScalingDecision, ScalingLimit, decision_history};

@@ -347,9 +347,14 @@ impl Explainer<'_> {
     /// Adds the start of the problem to a diagnosis whose reasons lead to a later step. A verdict prints no chain,
     /// which would tell that start.
     pub(super) fn add_episode_start(&self, explanation: &mut Explanation) {
-        let Explanation { diagnosis, chain, .. } = explanation;
-        let problem = diagnosis.iter_mut().find(|finding| finding.level == FindingLevel::Problem);
-        let Some((problem, origin)) = problem.zip(chain.first()) else { return };
+        let mut diagnosis = explanation.diagnosis.iter_mut();
+        let Some(problem) = diagnosis.find(|one| one.level == FindingLevel::Problem) else {
+            return;
+        };
+        // The start is known even where no origin of it is, and so the explanation has no chain.
+        let Some(start) = problem.chain_start() else { return };
+        let chain = self.chain_of_episode(start, Some(&*problem));
+        let Some(origin) = chain.first() else { return };
         let is_reason = |step: &&Link| {
             step.relation == Relation::Later
                 && problem.root().is_some_and(|root| root.cause == Some(step.fact))

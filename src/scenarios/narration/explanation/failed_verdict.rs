@@ -24,8 +24,8 @@ use super::{Explanation, Finding, FindingLevel, Subject, explain, flatten};
 pub(super) const MAX_SUBJECTS: usize = 3;
 
 /// Explains the first failures of a verdict, at the time of the first one. Returns `None` if the run did not
-/// fail, or if the cluster was healthy at that time, for example because an expectation requires more than
-/// the manifests specify.
+/// fail, or if the cluster was healthy at that time and as installed, for example because an expectation requires
+/// more than the manifests specify.
 pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
     let explanation = explain_failed_subjects(run, report, lang);
     let Some(mut latency) = explain_missed_latency(run, report, lang) else { return explanation };
@@ -71,9 +71,9 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
     };
     let explanations = failures.iter().map(|(_, subject)| explain_with_start(subject));
     let mut explanations = explanations.filter(|explanation| !explanation.diagnosis.is_empty());
-    let mut first = explanations
-        .next()
-        .or_else(|| (!is_past).then(|| explain_with_start(&Subject::Cluster)))?;
+    let own = explanations.next();
+    let has_own_problem = own.is_some();
+    let mut first = own.or_else(|| (!is_past).then(|| explain_with_start(&Subject::Cluster)))?;
     first.diagnosis.extend(explanations.flat_map(|explanation| explanation.diagnosis));
     first.diagnosis.truncate(MAX_SUBJECTS);
     for autoscaler in autoscalers_behind(run, report, lang) {
@@ -87,29 +87,58 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
             finding.object != autoscaler.object
                 && included.iter().all(|(_, reason)| reason.text != finding.text)
         });
-        first.diagnosis.push(autoscaler);
+        // What else is wrong in the cluster may have nothing to do with the expectation.
+        first.diagnosis.insert(if has_own_problem { first.diagnosis.len() } else { 0 }, autoscaler);
     }
+    begin_with_writers(&mut first.diagnosis, run, report, lang);
     first.remarks.clear();
     (!first.diagnosis.is_empty()).then_some(first)
 }
 
+/// Begins a diagnosis with the last writers of the values that fail expectations at the present time.
+pub(super) fn begin_with_writers(
+    diagnosis: &mut Vec<Finding>,
+    run: &Run,
+    report: &RunReport,
+    lang: Lang,
+) {
+    let Some(explainer) = Explainer::new(run, lang) else { return };
+    let present = failed_expectations(run, report).filter(|failed| failed.at == run.now());
+    let writers = present.filter_map(|failed| explainer.last_writer(&failed.part, failed.object));
+    let mut writers: Vec<Finding> = writers.take(MAX_SUBJECTS).collect();
+    // The finding that an autoscaler keeps the size already names it, with its present calculation.
+    let is_named = |writer: &Finding| {
+        matches!(writer.object, Some((Kind::HorizontalPodAutoscaler, _)))
+            && flatten(diagnosis.iter()).iter().any(|(_, other)| other.object == writer.object)
+    };
+    writers.retain(|writer| !is_named(writer));
+    diagnosis.splice(0..0, writers);
+}
+
 /// The autoscalers that keep the workloads of failed expectations at their present size.
 pub(super) fn autoscalers_behind(run: &Run, report: &RunReport, lang: Lang) -> Vec<Finding> {
-    let Some(explainer) = Explainer::new(run, lang).filter(|_| !run.plan().expects_health) else {
-        return Vec::new();
-    };
-    let outcomes = run.plan().expect.iter().zip(&report.outcomes);
-    let findings = outcomes.filter_map(|(expectation, outcome)| {
+    let Some(explainer) = Explainer::new(run, lang) else { return Vec::new() };
+    // One that fails later says nothing about this time.
+    let failed = failed_expectations(run, report).filter(|failed| failed.at <= run.now());
+    let findings = failed.filter_map(|one| explainer.autoscaler_behind(&one.part, one.object));
+    findings.take(MAX_SUBJECTS).collect()
+}
+
+/// A written expectation that has failed, reduced to the part that decided it.
+struct FailedExpectation {
+    at: SimTime,
+    part: Expectation,
+    object: Option<(Kind, ObjectKey)>,
+}
+
+fn failed_expectations(run: &Run, report: &RunReport) -> impl Iterator<Item = FailedExpectation> {
+    let written = run.plan().expect.iter().filter(|_| !run.plan().expects_health);
+    written.zip(&report.outcomes).filter_map(|(expectation, outcome)| {
         let ExpectationOutcome::Broken(failure) = outcome else { return None };
-        // One that fails later says nothing about this time.
-        if failure.at > run.now() {
-            return None;
-        }
         let part = crate::runner::narrow_to_deciding_part(&expectation.value, &failure.observed);
         let object = failure.about.clone().or_else(|| subject_of(&part));
-        explainer.autoscaler_behind(&part, object)
-    });
-    findings.take(MAX_SUBJECTS).collect()
+        Some(FailedExpectation { at: failure.at, part, object })
+    })
 }
 
 /// Explains a failed command by the outage of the control plane in which it failed.

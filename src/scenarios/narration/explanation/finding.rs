@@ -45,6 +45,8 @@ pub struct Finding {
     pub(super) recorded: Vec<FactId>,
     /// The latest lost request, if a client's losses are the problem. It identifies their episode.
     pub(super) loss: Option<FactId>,
+    /// The ResourceQuota that refuses the pods, if that is what this finding states.
+    pub(super) refusing_quota: Option<ObjectKey>,
     /// Whether this is a detail of an earlier calculation, which need not hold now and says nothing without it.
     pub(super) is_footnote: bool,
     /// Whether this is background to its parent, for which a headline has no room.
@@ -64,6 +66,7 @@ impl Finding {
             cause: None,
             recorded: Vec::new(),
             loss: None,
+            refusing_quota: None,
             is_footnote: false,
             is_background: false,
             wait: None,

@@ -115,7 +115,8 @@ pub struct Explanation {
     /// Findings that match the configuration but may be unexpected, such as a Deployment without an
     /// autoscaler.
     pub remarks: Vec<Finding>,
-    /// The causes, from the effect back to the root.
+    /// The causes, from the effect back to the root. For a problem, it is empty unless they lead to a fault, a change
+    /// of load or a user's command.
     pub chain: Vec<Link>,
 }
 
@@ -162,12 +163,8 @@ pub fn explain(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
     let Some(explainer) = Explainer::new(run, lang) else { return Explanation::default() };
     let mut findings = explainer.diagnose(subject);
     findings.iter_mut().for_each(|finding| explainer.drop_missed_deadlines(finding));
-    let start = explainer.chain_start(subject, &findings);
-    // The chain of a fact must begin with that fact.
-    let worst = findings.iter().rev().max_by_key(|finding| finding.level);
-    let worst = worst.filter(|_| !matches!(subject, Subject::Fact(_)));
-    let chain = start.map(|fact| explainer.chain_of_episode(fact, worst)).unwrap_or_default();
     failed_verdict::add_final_failures(run, subject, &mut findings, lang);
+    let chain = explainer.chain_of_subject(subject, &findings);
     let (remarks, diagnosis) =
         findings.into_iter().partition(|finding| finding.level == FindingLevel::Remark);
     Explanation { at: run.now(), diagnosis, remarks, chain }

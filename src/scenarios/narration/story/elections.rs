@@ -117,11 +117,11 @@ impl Story {
 fn tell_lost_rounds(timeline: &mut Timeline, rounds: &[Candidacy], lang: Lang) {
     let Some((first, last)) = rounds.first().zip(rounds.last()) else { return };
     let members: OrderedSet<&String> = rounds.iter().map(|round| &round.member).collect();
-    let terms = if first.term == last.term {
-        first.term.to_string()
-    } else {
-        format!("{}–{}", first.term, last.term)
-    };
+    // A member that was cut off campaigns in higher terms than the later candidates of the majority.
+    let lowest = rounds.iter().map(|round| round.term).fold(first.term, u64::min);
+    let highest = rounds.iter().map(|round| round.term).fold(first.term, u64::max);
+    let terms =
+        if lowest == highest { lowest.to_string() } else { format!("{lowest}–{highest}") };
     let args = [("terms", terms), ("names", list_names(lang, members.iter()))];
     let mut line = StoryLine::new(first.at, LineSeverity::Neutral, StoryText::NoMajority, &args);
     line.to = last.at;

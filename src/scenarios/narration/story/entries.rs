@@ -80,6 +80,7 @@ impl Story {
             line.message = eviction_message(&line, &waits_before(run, id, self.lang));
         }
         let [from, to] = [line.from, line.to].map(|at| at.since(SimTime::ZERO));
+        let to = if line.has_unknown_end { from } else { to };
         let text = truncate_lines(&line.text(self.lang));
         let mut details = self.new_waits(run, &line);
         let interest = match (details.is_empty(), line.tone.is_trouble()) {

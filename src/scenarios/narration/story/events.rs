@@ -3,10 +3,11 @@
 use std::borrow::Cow;
 
 use crate::LineSeverity;
-use crate::api::{Kind, ObjectKey, Pod, Resource as _};
+use crate::api::{Event, Kind, ObjectKey, Pod, Resource as _, Str, Uid};
 use crate::fact_sentence::{format_fact, object_name, workload_of};
-use crate::kernel::SimTime;
-use crate::observe::{FactFields, Observation};
+use crate::kernel::{OrderedMap, SimTime};
+use crate::observe::{FactFields, FactKind, Observation};
+use prova_client::CorrelateConfig;
 
 use crate::simulation_texts::story::{ComponentMessage, StoryText};
 use crate::simulation_texts::{Key as _, Lang};
@@ -31,6 +32,30 @@ const NOTABLE_EVENTS: [(Kind, &str); 8] = [
     (Kind::Job, "Resumed"),
     (Kind::CronJob, "JobAlreadyActive"),
 ];
+
+/// Follows the rate limit that each component applies to its Events about one object. Once it is reached, a failure
+/// can go on for minutes without an Event.
+#[derive(Debug, Default)]
+pub(super) struct EventRateLimits {
+    /// The time at which the whole burst is available again, by object and component.
+    refilled_at: OrderedMap<(Uid, Str), SimTime>,
+    next_cleanup: SimTime,
+}
+
+impl EventRateLimits {
+    /// Counts the write of an Event. Returns whether it has used up the burst.
+    fn record(&mut self, event: &Event, at: SimTime) -> bool {
+        let CorrelateConfig { burst, refill, .. } = CorrelateConfig::default();
+        if at >= self.next_cleanup {
+            self.refilled_at.retain(|_, refilled| *refilled > at);
+            self.next_cleanup = at + refill;
+        }
+        let key = (event.involved_object.uid, event.source.component.clone());
+        let refilled = self.refilled_at.entry(key).or_default();
+        *refilled = at.max(*refilled) + refill;
+        refilled.since(at) > refill.saturating_mul(u64::from(burst - 1))
+    }
+}
 
 /// A Kubernetes Event, and the object that it is about.
 struct ObservedEvent<'f> {
@@ -141,16 +166,36 @@ fn probe_kill_without_restart(fact: &StoryFact<'_>, pod: &ObjectKey) -> Option<S
 impl Story {
     pub(super) fn on_event(&mut self, fact: StoryFact<'_>) {
         let Some(event) = self.read_event(&fact) else { return };
-        if !event.is_notable() || event.is_routine() || self.is_about_trial_job(&event) {
-            return;
+        if event.is_notable() && !event.is_routine() && !self.is_about_trial_job(&event) {
+            let subject = event.subject(fact.observation);
+            if event.is_eviction() {
+                self.on_eviction(fact, subject);
+            } else {
+                let line = self.event_line(fact.at, &event, &subject);
+                self.timeline.add(fact.as_outcome(line));
+            }
         }
+        if self.reaches_rate_limit(fact) {
+            self.hide_ends_of_warnings(&event, fact);
+        }
+    }
 
+    fn reaches_rate_limit(&mut self, fact: StoryFact<'_>) -> bool {
+        let what = fact.observation.facts.get(fact.id).map(|fact| &fact.what);
+        let Some(FactKind::Changed(change)) = what else { return false };
+        let stored = change.new.as_ref().and_then(Event::of);
+        stored.is_some_and(|event| self.event_limits.record(event, fact.at))
+    }
+
+    /// Marks the recent warnings about an Event's object, whose last Event no longer tells when they ended.
+    fn hide_ends_of_warnings(&mut self, event: &ObservedEvent<'_>, fact: StoryFact<'_>) {
         let subject = event.subject(fact.observation);
-        if event.is_eviction() {
-            self.on_eviction(fact, subject);
-        } else {
-            let line = self.event_line(fact.at, &event, &subject);
-            self.timeline.add(fact.as_outcome(line));
+        let since = fact.at.saturating_sub(CorrelateConfig::default().refill);
+        let is_limited = |line: &StoryLine| {
+            line.folding == Folding::Lasting && !line.has_unknown_end && line.concerns(&subject)
+        };
+        while let Some(line) = self.timeline.latest(since, is_limited) {
+            line.has_unknown_end = true;
         }
     }
 

@@ -58,7 +58,7 @@ use crate::wire::{FaultKind, Note};
 
 use elections::Elections;
 use entries::ShownLines;
-use events::translate_fact;
+use events::{EventRateLimits, translate_fact};
 use load_changes::load_lines;
 use lost_requests::RequestLosses;
 use pods::NarratedPod;
@@ -138,6 +138,7 @@ pub struct Story {
     start_up: StartUp,
     pods: OrderedMap<ObjectKey, NarratedPod>,
     workloads: Workloads,
+    event_limits: EventRateLimits,
     series: ScalingSeries,
     /// The nodes that have been ready at least once.
     ready_nodes: OrderedSet<String>,
@@ -185,6 +186,7 @@ impl Story {
             start_up: StartUp::new(plan),
             pods: OrderedMap::new(),
             workloads: Workloads::default(),
+            event_limits: EventRateLimits::default(),
             series: ScalingSeries::default(),
             ready_nodes: nodes.map(|node| node.metadata.name.to_string()).collect(),
             taints: OrderedSet::new(),

@@ -53,6 +53,8 @@ pub(super) struct StoryLine {
     pub(super) pattern: String,
     pub(super) folding: Folding,
     pub(super) withdrawal: Withdrawal,
+    /// Whether the line's Events were rate-limited, so that `to` and the number of repeats are only lower bounds.
+    pub(super) has_unknown_end: bool,
     /// The objects that the line reports on, each with its node and the number of times that it was added.
     pub(super) members: OrderedMap<String, (String, u64)>,
     /// The other subjects that had the same change.
@@ -102,6 +104,7 @@ impl StoryLine {
             pattern: String::new(),
             folding: Folding::Never,
             withdrawal: Withdrawal::Never,
+            has_unknown_end: false,
             members: OrderedMap::new(),
             others: Vec::new(),
             effects: OrderedSet::new(),
@@ -186,7 +189,8 @@ impl StoryLine {
         }
         if let Some(times @ 2..) = self.members.values().map(|(_, times)| *times).max() {
             let args = [("text", text), ("count", number_format::format_count(lang, times))];
-            text = StoryText::Times.fill(lang, &args);
+            let key = if self.has_unknown_end { StoryText::AtLeastTimes } else { StoryText::Times };
+            text = key.fill(lang, &args);
         }
         let changes = self.endpoints.iter().map(|(service, (from, to))| {
             (StoryText::Endpoints, format!("{service} {from} → {to}"))

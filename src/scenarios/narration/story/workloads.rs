@@ -8,8 +8,8 @@ use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::number_format::rounded_duration;
 use crate::observe::{FactId, ObjectChange};
-use crate::simulation_texts::Lang;
 use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::story_line::{Folding, StoryLine, list_nodes};
 use super::timeline::START_UP_LIMIT;
@@ -25,6 +25,16 @@ const MAX_CREATION_TIME: Span = Span::secs(10);
 crate::simulation_texts::texts! {
     enum TemplateText {
         OnlyNewPods { tr: "{subject}: şablon değişti ({images}); {kind}, çalışan podları yenilemez", en: "{subject}: the template changed ({images}); a {kind} does not replace running pods" },
+    }
+}
+
+crate::simulation_texts::texts! {
+    /// The outcomes of a change that had stalled. Its length is left out, because the waits below the line are only
+    /// those of its last pod.
+    enum ResumedText {
+        PodsReady { tr: "{subject}: {pods} pod hazır oldu ({to})", en: "{subject}: {pods} pod(s) ready ({to})" },
+        PodsReplaced { tr: "{subject}: {pods} podun yerine yenisi geldi ({from} → {to}) ve hazır oldu", en: "{subject}: {pods} pod(s) replaced ({from} → {to}) and ready" },
+        ScaledReady { tr: "{subject}: {before} → {wanted} pod; hepsi hazır", en: "{subject}: {before} → {wanted} pod(s), all ready" },
     }
 }
 
@@ -48,6 +58,8 @@ pub(super) struct Episode {
     pub(super) is_batch: bool,
     /// Whether the change to the workload was reported as stalled.
     is_stalled: bool,
+    /// Whether the change has ever stalled, even if it has made progress since.
+    has_stalled: bool,
     /// Since when the workload has had fewer pods than it wants.
     short_since: Option<SimTime>,
     /// Whether pods were created late, so that their start times do not tell how long the change took.
@@ -209,6 +221,7 @@ impl Story {
                 return true;
             }
             episode.is_stalled |= !is_complete;
+            episode.has_stalled |= !is_complete;
             let is_trouble = |line: &StoryLine| line.tone.is_trouble() && line.concerns(name);
             let has_warning = self.timeline.latest(episode.since, is_trouble).is_some();
             let has_failed = progress.is_none() && episode.ready.is_empty();
@@ -362,6 +375,16 @@ impl Episode {
         let mut line =
             StoryLine::new(self.last, tone, message, &args).about(name, Folding::Outcome);
         line.pattern = format!("{message:?}");
+        let resumed = [
+            (StoryText::PodsReady, ResumedText::PodsReady),
+            (StoryText::PodsReplaced, ResumedText::PodsReplaced),
+            (StoryText::ScaledReady, ResumedText::ScaledReady),
+        ];
+        if self.has_stalled
+            && let Some((_, text)) = resumed.iter().find(|(timed, _)| *timed == message)
+        {
+            line.message = text.pair();
+        }
         line.waits_from = self.since + QUIET_TIME;
         line.is_rollout = message == StoryText::RolledOut;
         line.outcome = self.outcome.filter(|_| tone == LineSeverity::Good);

@@ -1,6 +1,6 @@
-//! Finds which of the active network faults separates two processes.
+//! Finds which of the active network faults separates two processes, or degrades their link.
 
-use crate::kernel::{EventId, Links, Slot};
+use crate::kernel::{EventId, LinkSpec, Links, Slot};
 
 use super::ActiveFaults;
 
@@ -25,5 +25,17 @@ impl ActiveFaults {
             }
         }
         Some(oldest.reported_by)
+    }
+
+    /// The events that reported the active `slow_link` faults between two processes, each with what it adds.
+    pub fn slow_link_reports(&self, links: &Links, a: Slot, b: Slot) -> Vec<(EventId, LinkSpec)> {
+        let mut reports = Vec::new();
+        for (id, fault) in self.cuts.iter() {
+            let mut alone = ActiveFaults::default();
+            alone.cuts.insert(*id, fault.clone());
+            let added = alone.slow_links_between(links, a, b).into_iter();
+            reports.extend(added.map(|extra| (fault.reported_by, extra)));
+        }
+        reports
     }
 }

@@ -5,6 +5,7 @@
 //! its own end.
 
 mod active_partitions;
+mod active_slow_links;
 mod deferred_actions;
 mod drained_nodes;
 mod election_trial;
@@ -40,6 +41,7 @@ use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault, RuntimeIn
 use crate::wire::step_reports::FaultOutcome;
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
+use active_slow_links::SlowLinkSides;
 use deferred_actions::PendingShutdown;
 pub use deferred_actions::{DeferredAction, FaultEnding};
 pub use etcd_member_faults::MemberFaultEnding;
@@ -56,6 +58,8 @@ struct NetworkFault {
     between: FaultSubject,
     /// The event with which the step reported the fault.
     reported_by: EventId,
+    /// `None` for a partition.
+    slow_link: Option<SlowLinkSides>,
 }
 
 /// State shared between steps: active network and etcd member faults, and saved etcd snapshots.
@@ -191,7 +195,7 @@ impl<'r> StepContext<'r> {
         let cut = self.sim.links_mut().cut(a, b, both_ways);
         self.report_outcome(FaultOutcome::OnLink(cut));
         let (name, reported_by) = (name.map(str::to_owned), self.sim.last_event());
-        self.active.cuts.insert(cut, NetworkFault { name, between, reported_by });
+        self.active.cuts.insert(cut, NetworkFault { name, between, reported_by, slow_link: None });
         cut
     }
 
@@ -205,7 +209,8 @@ impl<'r> StepContext<'r> {
         let cut = self.sim.links_mut().slow(a, b, extra);
         self.report_outcome(FaultOutcome::OnLink(cut));
         let (name, reported_by) = (name.map(str::to_owned), self.sim.last_event());
-        self.active.cuts.insert(cut, NetworkFault { name, between, reported_by });
+        let slow_link = Some(SlowLinkSides { sides: [a.to_vec(), b.to_vec()], extra });
+        self.active.cuts.insert(cut, NetworkFault { name, between, reported_by, slow_link });
         cut
     }
 

@@ -248,7 +248,7 @@ fn explain_subject(
     let mut answer = Answer::new(subject, explain(run, subject, lang), past, options);
     if !screen.hides_answers {
         let _progress = ProgressIndicator::start(MinorCommandText::Replaying, screen);
-        answer.investigate(run, lang);
+        answer.investigate(run);
     }
     if args.json {
         let state: Value = state.into_iter().map(|(label, text)| json!([label, text])).collect();

@@ -119,7 +119,7 @@ impl<'s> Answer<'s> {
     }
 
     /// Replays the run to find the causes and remedies, and corrects the causal chains by them.
-    pub(super) fn investigate(&mut self, run: &Run, lang: Lang) {
+    pub(super) fn investigate(&mut self, run: &Run) {
         let mut past = [self.listed(), self.ongoing_losses()].concat();
         past.truncate(MAX_INVESTIGATED);
         let failure = self.past.worst.iter().filter(|_| self.past.is_failure);
@@ -127,14 +127,14 @@ impl<'s> Answer<'s> {
             [&self.explanation].into_iter().chain(failure).collect();
         let investigation = Investigation::with_past(run, self.subject, &explanations, &past);
         let Some(result) = investigation.map(Investigation::finish) else { return };
-        result.correct_chain(&mut self.explanation, run, lang);
+        result.correct_chain(&mut self.explanation, run);
         if let Some(worst) = &mut self.past.worst {
             let is_worst = |one: &&EarlierProblem| (one.since..=one.until).contains(&worst.at);
             let problem =
                 self.past.problems.iter().find(is_worst).and_then(|one| one.problem.as_ref());
             match problem.filter(|_| !self.past.is_failure) {
-                Some(problem) => result.causes.correct_chain(worst, problem, run, lang),
-                None => result.correct_chain(worst, run, lang),
+                Some(problem) => result.causes.correct_chain(worst, problem, run),
+                None => result.correct_chain(worst, run),
             }
         }
         self.replayed = Some(result);

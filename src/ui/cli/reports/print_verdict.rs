@@ -409,7 +409,7 @@ fn print_violation(
             &expectations::describe_expectation(expectation, lang),
         );
     }
-    let observed = observed_values::describe_value(observed, lang);
+    let observed = observed_values::describe_observed(expectation, observed, lang);
     let args = [("seen", observed), ("at", number_format::format_timestamp(lang, at))];
     print_detail(screen, VerdictText::Seen.text(lang), &VerdictText::SeenAt.fill(lang, &args));
 }

@@ -102,6 +102,14 @@ fn timeline(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink> {
     links.into_iter().rev().chain(later).map(entry).collect()
 }
 
+/// Whether a chain consists only of a step that a `cause:` line names.
+fn is_blamed_step(cx: &ViewContext<'_>, chain: &[Link], replayed: Replayed<'_>) -> bool {
+    let ([link], Some(result)) = (chain, replayed.result) else { return false };
+    let problems = result.problems.iter();
+    let mut steps = problems.flat_map(|problem| result.causes.steps_of(problem, cx.run, cx.lang));
+    steps.any(|step| step.fact == Some(link.fact))
+}
+
 /// Lists the phases of a problem. Of many, only the first and the last ones are listed.
 fn phase_links(cx: &ViewContext<'_>, problem: &EarlierProblem) -> Vec<ChainLink> {
     let phases = problem.phases.iter().map(|phase| {
@@ -151,7 +159,10 @@ pub(super) fn card_blocks(
     first.extend(earlier.map(link));
     let mut blocks = Vec::from_iter((!first.is_empty()).then_some(Block::Chain(first)));
     let phases = replayed.phases.map(|problem| phase_links(cx, problem)).unwrap_or_default();
-    let mut entries = if phases.is_empty() { timeline(cx, explanation) } else { Vec::new() };
+    // A chain of nothing but its step would only repeat the `cause:` line.
+    let is_repeated = is_blamed_step(cx, &explanation.chain, replayed);
+    let shows_timeline = phases.is_empty() && !is_repeated;
+    let mut entries = if shows_timeline { timeline(cx, explanation) } else { Vec::new() };
     blocks.extend(replayed.cause_block(cx));
     // If the subject is healthy, the user is asking about its history, so the other problems are listed last.
     let mut others = other_problem_links(cx, explanation);
@@ -161,7 +172,7 @@ pub(super) fn card_blocks(
     section(cx, &mut blocks, CauseViewText::Phases, phases);
     blocks.extend(replayed.remedy_blocks(cx));
     let has_timeline = !entries.is_empty();
-    if !explanation.chain.is_empty() {
+    if !explanation.chain.is_empty() && !is_repeated {
         let key = replayed.why_key.map(|key| format!("{key}: ")).unwrap_or_default();
         let label = format!("{key}{}", CauseViewText::WholeChain.text(cx.lang));
         entries.push(ChainLink { target: Some(whole_chain()), ..line(0, Role::Accent, label) });

@@ -62,7 +62,7 @@ fn explain_with_replays(
 ) -> Explanation {
     let mut explanation = cx.explain(subject);
     if let Some(result) = replayed.result {
-        result.correct_chain(&mut explanation, cx.run, cx.lang);
+        result.correct_chain(&mut explanation, cx.run);
     }
     explanation
 }

@@ -56,8 +56,8 @@ impl TracedLosses {
     }
 }
 
-/// The last edits of the route, the Service and the workload that lost a request, and the last fault of the pod
-/// or its node. The graph has no cause for a request that fails before any status shows it, and the chain of a
+/// The last edits of the route, the Service and the workload that lost a request, their restore, and the last fault
+/// of the pod or its node. The graph has no cause for a request that fails before any status shows it, and the chain of a
 /// rollout follows only what delayed each pod.
 fn changes_on_path(explainer: &Explainer<'_>, loss: FactId) -> Vec<FactId> {
     let Some(Note::Request(request)) = explainer.note(loss) else { return Vec::new() };
@@ -88,6 +88,12 @@ fn changes_on_path(explainer: &Explainer<'_>, loss: FactId) -> Vec<FactId> {
         let creation = explainer.creation(loss, (Kind::Pod, pod));
         changes.retain(|edit| Some(*edit) > creation);
     }
+    // A restore of etcd rewrites objects without a change of each, and so undoes the edits above.
+    let restore = explainer.latest_note(loss, |note| matches!(note, Note::Restored(_)));
+    changes.extend(restore.filter(|id| {
+        let restore = explainer.fact(*id);
+        restore.is_some_and(|fact| fact.is_about(Kind::Pod, pod) || fact.is_about(kind, &key))
+    }));
     let spec = version.and_then(Object::pod_spec);
     changes.extend(explainer.latest_note(loss, |note| {
         let Note::Fault { effect, machines, pods, .. } = note else { return false };

@@ -1,6 +1,5 @@
-//! Formats the result of a search for causes, and corrects a causal chain that contradicts that result.
+//! Formats the result of a search for causes, and removes a causal chain that contradicts that result.
 
-use crate::LineSeverity;
 use crate::explanation::{Explanation, Link, Relation};
 use crate::failure_cause::describe_cause;
 use crate::kernel::SimTime;
@@ -283,15 +282,9 @@ impl Causes {
         vec![text.fill(lang, &[("limit", format_count(lang, MAX_REPLAYED_EVENTS))])]
     }
 
-    /// Corrects a problem's causal chain using the replay results. The causal graph leads to the step that last
-    /// modified an object, which may not be the step that broke it.
-    pub fn correct_chain(
-        &self,
-        explanation: &mut Explanation,
-        problem: &Problem,
-        run: &Run,
-        lang: Lang,
-    ) {
+    /// Removes a problem's causal chain if it contradicts the `cause:` lines. The causal graph leads to the step that
+    /// last modified an object, which may not be the step that broke it.
+    pub fn correct_chain(&self, explanation: &mut Explanation, problem: &Problem, run: &Run) {
         let (Some(Conclusion { attribution, contributions, .. }), Some(observation)) =
             (self.conclusion(problem), run.seen())
         else {
@@ -308,53 +301,24 @@ impl Causes {
             link.relation != Relation::Later
                 && step_of(link).is_some_and(|step| !blamed.contains(&step))
         };
-        let chain = &mut explanation.chain;
-        let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
+        let reaches_cause =
+            explanation.chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
+        let is_root_cleared = explanation.root().is_some_and(is_cleared);
         let is_misleading = match attribution {
+            // Without a result, or if any of several steps may cause the problem alone, no step is cleared.
             Attribution::OverLimit
             | Attribution::OverBudget
             | Attribution::Unproven
-            | Attribution::Chance => return,
+            | Attribution::Chance
+            | Attribution::NoSingleStep => return,
             // No replay has cleared the other steps of a chain that reaches the recorded cause.
             Attribution::Recorded(_) if reaches_cause => return,
             Attribution::Recorded(_)
             | Attribution::Steps(_)
             | Attribution::HidingStep(_)
-            | Attribution::Successive(_) => !reaches_cause,
-            Attribution::NoStep | Attribution::NeverHappens => chain.iter().any(is_cleared),
-            // Any of several steps may cause the problem alone, so keep the chain from its step to the
-            // effect.
-            Attribution::NoSingleStep => false,
+            | Attribution::Successive(_) => !reaches_cause || is_root_cleared,
+            Attribution::NoStep | Attribution::NeverHappens => is_root_cleared,
         };
-        // A component's causal chain describes its latest election, which is accurate whatever caused the
-        // problem.
-        let is_misleading = is_misleading && (problem.object().is_some() || problem.is_loss(run));
-        let causes = self.steps_of(problem, run, lang);
-        if is_misleading {
-            // Discard the misleading chain. Keep only its first event, with that event's reasons, if the
-            // event is a warning or an error and is not earlier than the step that caused the problem.
-            let since = causes.first().map_or(SimTime::ZERO, |cause| cause.at);
-            let effect = chain
-                .first()
-                .filter(|link| link.at >= since && link.severity.is_trouble())
-                .map(|link| link.fact);
-            chain.retain(|link| Some(link.fact) == effect);
-        }
-        chain.retain(|link| !is_cleared(link));
-        let has_earlier = causes.iter().any(|cause| !problem.began_before(cause.at));
-        let is_later = |cause: &BlamedStep| has_earlier && problem.began_before(cause.at);
-        let (later, first): (Vec<_>, Vec<_>) = causes.into_iter().partition(is_later);
-        for cause in first.into_iter().rev().chain(later).filter(|_| is_misleading) {
-            let Some(fact) = cause.fact else { continue };
-            let (relation, depth) = match chain.last() {
-                _ if is_later(&cause) => (Relation::Later, 0),
-                None => (Relation::Effect, 0),
-                Some(last) if step_of(last).is_some() => (Relation::Besides, last.depth),
-                Some(last) => (Relation::Because, last.depth + 1),
-            };
-            let (at, text, severity) = (cause.at, cause.text, LineSeverity::Neutral);
-            let waits = Vec::new();
-            chain.push(Link { fact, is_fact: true, depth, relation, at, severity, text, waits });
-        }
+        explanation.chain.retain(|link| !is_misleading && !is_cleared(link));
     }
 }

@@ -6,6 +6,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `start` | the fact at which the chain of a subject begins |
+//! | `origin` | whether a chain answers why a problem exists |
 //! | `nodes` | detection, taints, evictions, new machines and rejected credentials |
 //! | `elections` | Raft elections and Leases |
 //! | `scheduling` | the scheduler's decisions |
@@ -15,6 +16,7 @@
 mod controllers;
 mod elections;
 mod nodes;
+mod origin;
 mod pods;
 mod scheduling;
 mod start;

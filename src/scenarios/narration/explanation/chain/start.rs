@@ -1,73 +1,109 @@
 //! Chooses the fact at which the causal chain of a subject begins.
 
-use crate::api::{Kind, Object, ObjectKey};
+use crate::api::Kind;
 use crate::cluster::ElectionGroup;
-use crate::explanation::{Finding, FindingLevel, Subject, flatten};
+use crate::explanation::{Condition, Finding, FindingLevel, Subject, flatten};
 use crate::kernel::{KernelNote, Slot};
 use crate::observe::{FactId, FactKind, explain_with_blocker};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 
 use super::diagnosis::group_of_lease;
-use super::{Explainer, MAX_UNEXPLAINED_DELAY};
+use super::{Explainer, Link};
+
+impl Finding {
+    /// The fact that the run recorded as the cause of this finding, or else of the first reason that has one.
+    pub(crate) fn chain_start(&self) -> Option<FactId> {
+        if let Some(cause) = self.cause.or(self.recorded.iter().max().copied()) {
+            return Some(cause);
+        }
+        // A component without a leader also lists its stopped standbys, which are no cause of that.
+        let is_leaderless =
+            matches!(self.condition, Condition::NoScheduler | Condition::NoControllers);
+        let is_standby = |reason: &Finding| {
+            is_leaderless && reason.condition == Condition::Other && !reason.recorded.is_empty()
+        };
+        self.reasons.iter().filter(|reason| !is_standby(reason)).find_map(Finding::chain_start)
+    }
+}
 
 impl Explainer<'_> {
-    /// Returns the fact at which the chain starts. That is the cause of the subject's problem or, for a
-    /// healthy subject, its latest change.
-    pub(crate) fn chain_start(&self, subject: &Subject, findings: &[Finding]) -> Option<FactId> {
+    /// The chain of a subject with these findings: that of its worst problem or, if it has none, of its latest change.
+    pub(crate) fn chain_of_subject(&self, subject: &Subject, findings: &[Finding]) -> Vec<Link> {
+        let chain_from = |start: Option<FactId>| {
+            start.map(|fact| self.chain_of_episode(fact, None)).unwrap_or_default()
+        };
+        // The chain of a fact must begin with that fact.
+        if let Subject::Fact(id) = subject {
+            let mut chain = chain_from(self.latest_fact(subject));
+            let is_loss = matches!(self.note(*id), Some(Note::Request(_)));
+            if is_loss && !self.leads_to_origin(&chain, findings) {
+                // Without a finding, only the first link says what was lost.
+                chain.truncate(usize::from(findings.is_empty()));
+            }
+            return chain;
+        }
         let worst = findings.iter().rev().max_by_key(|finding| finding.level);
-        let cause = flatten(worst).into_iter().find_map(|(_, finding)| finding.cause);
-        let group = match subject {
+        if let Some(problem) = worst.filter(|finding| finding.level != FindingLevel::Remark) {
+            return self.chain_of_problem(subject, problem, findings);
+        }
+
+        let chain = chain_from(self.start_without_problem(subject, findings));
+        // The latest change of a client is a lost request, and a remark can have a problem as its reason.
+        let is_about_problem = matches!(subject, Subject::Client(_))
+            || findings.iter().any(|remark| remark.root().is_some());
+        if is_about_problem && !self.leads_to_origin(&chain, findings) { Vec::new() } else { chain }
+    }
+
+    /// The first of a problem's chains that leads to an origin. Empty if none does.
+    fn chain_of_problem(
+        &self,
+        subject: &Subject,
+        problem: &Finding,
+        findings: &[Finding],
+    ) -> Vec<Link> {
+        let cause = problem.chain_start();
+        let is_outage = problem.condition.is_outage();
+        // An election that has replaced a failed process tells more than that failure alone.
+        let election = self.group_of_subject(subject).and_then(|group| self.latest_election(group));
+        let election = election.filter(|election| {
+            let root = self.root_step(*election);
+            !is_outage && root.is_some() && findings.iter().any(|one| one.chain_start() == root)
+        });
+        // Work that nothing blocks, such as a pod's start, continues the object's latest change.
+        let is_progress = cause.is_none()
+            && !is_outage
+            && problem.level == FindingLevel::InProgress
+            && matches!(subject, Subject::Object(..));
+        let progress = is_progress.then(|| self.latest_fact(subject)).flatten();
+        let recorded = problem.recorded_causes().and_then(|causes| causes.into_iter().max());
+
+        let starts = [election.filter(|id| Some(*id) > cause), cause, progress, recorded];
+        let mut chains =
+            starts.into_iter().flatten().map(|start| self.chain_of_episode(start, Some(problem)));
+        chains.find(|chain| self.leads_to_origin(chain, findings)).unwrap_or_default()
+    }
+
+    /// The cause of a remark, or else the subject's latest change.
+    fn start_without_problem(&self, subject: &Subject, remarks: &[Finding]) -> Option<FactId> {
+        let cause = flatten(remarks).into_iter().find_map(|(_, remark)| remark.cause);
+        if let Some(group) = self.group_of_subject(subject) {
+            let first = flatten(remarks.first()).into_iter().find_map(|(_, remark)| remark.cause);
+            return first.max(self.latest_election(group));
+        } else if *subject == Subject::Cluster {
+            return None;
+        }
+        cause.or_else(|| self.latest_fact(subject))
+    }
+
+    /// The group whose elections concern a subject. Those of its peers do not concern a stopped process.
+    fn group_of_subject(&self, subject: &Subject) -> Option<ElectionGroup> {
+        match subject {
             Subject::Group(group) => Some(*group),
             Subject::Object(kind, key) => group_of_lease(*kind, key),
-            Subject::Process(slot) => {
-                self.group_of(*slot).filter(|_| cause.is_none() || self.is_running(*slot))
-            }
-            Subject::Fact(_) => return self.latest_fact(subject),
-            Subject::Cluster | Subject::ApiServers | Subject::Client(_) => None,
-        };
-        if let Some(group) = group {
-            return cause.max(self.latest_election(group));
+            Subject::Process(slot) => self.group_of(*slot).filter(|_| self.is_running(*slot)),
+            Subject::Cluster | Subject::ApiServers | Subject::Client(_) | Subject::Fact(_) => None,
         }
-        let remarked = || flatten(findings).into_iter().find_map(|(_, finding)| finding.cause);
-        match worst.filter(|finding| finding.level == FindingLevel::Problem) {
-            Some(problem) => cause.or_else(|| {
-                let object = problem.deepest().object.as_ref()?;
-                self.replacement(object).max(self.last_edit(object))
-            }),
-            None if *subject == Subject::Cluster => {
-                cause.filter(|_| worst.is_some_and(|worst| worst.level != FindingLevel::Remark))
-            }
-            None => cause.or_else(remarked).or_else(|| self.latest_fact(subject)),
-        }
-    }
-
-    /// Returns the fact that records a pod's creation, if the pod was created well after its controller. Such
-    /// a pod is a replacement or the result of a scale-up.
-    fn replacement(&self, (kind, key): &(Kind, ObjectKey)) -> Option<FactId> {
-        let meta = self.model.get(*kind, key).filter(|_| *kind == Kind::Pod)?.meta();
-        let owner = self.controller_of(meta)?.meta().creation_timestamp?;
-        let is_younger = meta.creation_timestamp?.0.since(owner.0) > MAX_UNEXPLAINED_DELAY;
-        self.creation(self.end(), (*kind, key)).filter(|_| is_younger)
-    }
-
-    /// The last change that a user made to an object or to the workload that owns it.
-    fn last_edit(&self, (kind, key): &(Kind, ObjectKey)) -> Option<FactId> {
-        let mut object = self.model.get(*kind, key)?;
-        // Limit the depth, because owner references can form a cycle.
-        for _ in 0..3 {
-            object = self.controller_of(object.meta()).unwrap_or(object);
-        }
-        self.latest_change(self.end(), (object.kind(), &object.key()), |change| {
-            match (&change.old, &change.new) {
-                (Some(Object::Pod(_) | Object::PersistentVolumeClaim(_)), _) => false,
-                (Some(old), Some(new)) if old.template().is_some() => {
-                    old.template() != new.template() || old.replicas() < new.replicas()
-                }
-                (Some(old), Some(new)) => !old.same_spec(new),
-                (None, _) | (_, None) => change.kind != Kind::Node,
-            }
-        })
     }
 
     fn latest_election(&self, group: ElectionGroup) -> Option<FactId> {

@@ -23,6 +23,7 @@ crate::simulation_texts::texts! {
         MetricUnusable { tr: "{scaler}, {metric} ölçümüne göre ölçekleme yapamıyor", en: "{scaler} cannot scale on {metric}" },
         NoScaleDown { tr: "{scaler}, {metric} ölçümü alınamadıkça pod sayısını azaltamaz", en: "{scaler} cannot scale down while {metric} is missing" },
         HeldBefore { tr: "ölçümler kesilmeden önce de, {since} anından beri maxReplicas ({max}) sınırına takılıyordu", en: "maxReplicas ({max}) had held it back since {since}, before it lost its metrics" },
+        NoMetricsServer { tr: "kümede ölçüm sunucusu yok (cluster.addons listesinde metrics_server bulunmuyor)", en: "the cluster has no metrics server (cluster.addons lacks metrics_server)" },
         NotComputing { tr: "{scaler}, lider denetleyici yöneticisi olmadığı için hesap yapmıyor", en: "{scaler} computes nothing while no controller manager leads" },
         DilutedUtilization { tr: "kullanım, bütün konteynerlerin toplam talebine ({total}) oranlanır; bunun {request} kadarı {other} konteynerinin. {container} konteyneri, sınırında ({limit}) çalışırken bile bu toplamın ancak {share} kadarını kullanır", en: "utilization is relative to the requests of all containers ({total}), of which container {other} has {request}; even at its limit ({limit}), container {container} uses only {share} of that total" },
     }
@@ -91,7 +92,7 @@ impl Explainer<'_> {
         } else if failed.reason == "ScalingDisabled" {
             return self.scaling_remark(scaler);
         } else if failed.reason.starts_with("FailedGet") && failed.reason != "FailedGetScale" {
-            let outage = self.stopped_metrics_server().filter(|_| is_resource_metric);
+            let outage = self.metrics_server_problem().filter(|_| is_resource_metric);
             self.in_progress(AutoscalerDiagnosis::NoMetrics, &[("message", &failed.message)])
                 .because(outage.or_else(|| self.object_problem(kind, &target)))
         } else {
@@ -133,9 +134,17 @@ impl Explainer<'_> {
         Some(finding.about(Kind::HorizontalPodAutoscaler, &key).because([reason]))
     }
 
-    /// The stopped metrics server, if the decision lacks a metric that it serves.
+    /// Reports a metrics server that is down, or that the cluster does not have.
+    fn metrics_server_problem(&self) -> Option<Finding> {
+        if self.run.sim().world().metrics_server_slot().is_none() {
+            return Some(self.problem(ObstacleDiagnosis::NoMetricsServer, &[]));
+        }
+        self.stopped_metrics_server()
+    }
+
+    /// The problem of the metrics server, if the decision lacks a metric that it serves.
     fn metrics_outage(&self, decision: &ScalingDecision) -> Option<Finding> {
-        decision.lacks_resource_metric().then(|| self.stopped_metrics_server())?
+        decision.lacks_resource_metric().then(|| self.metrics_server_problem())?
     }
 
     /// Explains a `scaleTargetRef` that names no object, by its wrong kind or else by its wrong name.

@@ -185,17 +185,24 @@ impl Explainer<'_> {
         // If the old leader has restarted and a member is impaired, for example by a slow disk, that member may be
         // what blocks the election. The leader's stop is then not named as the cause.
         let stop = won.and_then(|won| self.stop_of_leader(won));
-        let recorded = match stop.filter(|_| stopped.is_some() || impaired.is_empty()) {
+        let mut recorded = match stop.filter(|_| stopped.is_some() || impaired.is_empty()) {
             Some(stop) => vec![stop],
             None => isolation.map(|problem| problem.recorded).unwrap_or_default(),
         };
+        // One timeout after the loss of a leader is normal, whatever the links are like.
+        let is_normal = !recorded.is_empty() && wait.is_some();
+        let links = if is_normal { Vec::new() } else { self.degraded_links(leader) };
+        if recorded.is_empty() && impaired.is_empty() {
+            recorded = links.iter().filter_map(|link| link.cause).collect();
+        }
         Some(
             finding
                 .waiting(wait)
                 .recorded(recorded)
                 .because(self.deposed_leader(self.end()))
                 .because(stopped)
-                .because(impaired),
+                .because(impaired)
+                .because(links),
         )
     }
 
@@ -264,7 +271,7 @@ impl Explainer<'_> {
         if recorded.is_empty() {
             recorded = self.causes_of_lost_lease(component, &blockers);
         }
-        let finding = self.in_progress(key, &[]).waiting(wait).caused_by(start).recorded(recorded);
+        let finding = self.in_progress(key, &[]).waiting(wait).recorded(recorded);
         Some(finding.classified(condition).because(blockers).because(stopped).because(exit))
     }
 

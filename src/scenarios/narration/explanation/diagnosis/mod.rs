@@ -8,6 +8,7 @@
 //! | `services` | Services and Ingresses |
 //! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
 //! | `replica_counts` | the autoscaler behind a failed expectation |
+//! | `written_values` | the last writer of the value that a failed expectation read |
 //! | `rollouts` `cluster_autoscaler` | the recorded reasons of controllers and of the cluster autoscaler |
 //! | `pod_creation` | pods that the API server rejects or that no controller creates |
 //! | `pods` `scheduling` `node_labels` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
@@ -22,7 +23,7 @@
 //! | `stored_data` | files and orders that were lost |
 //! | `history` | past problems of an object that is now healthy |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
-//! | `nodes` `control_plane` `etcd_members` | machines, etcd and the components |
+//! | `nodes` `control_plane` `etcd_members` `etcd_links` | machines, etcd and the components |
 
 mod autoscalers;
 mod claims;
@@ -33,6 +34,7 @@ mod custom_resources;
 mod devices;
 mod disruptions;
 mod drains;
+mod etcd_links;
 mod etcd_members;
 mod exits;
 mod further_problems;
@@ -57,6 +59,7 @@ mod services;
 mod stale_status;
 mod stored_data;
 mod workloads;
+mod written_values;
 
 use crate::api::well_known_constants::READY;
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, gateway};
@@ -327,10 +330,9 @@ impl Explainer<'_> {
             Object::PersistentVolumeClaim(_) => findings.extend(self.replaced_claim(key)),
             Object::CronJob(cron_job) => findings.extend(self.next_run(cron_job)),
             Object::ResourceQuota(_) => {
-                let problems = self.cluster_findings();
-                let names_quota =
-                    |finding: &Finding| finding.deepest().text.contains(&name(kind, key));
-                findings.extend(problems.filter(names_quota).take(1));
+                let is_refused =
+                    |finding: &Finding| finding.deepest().refusing_quota.as_ref() == Some(key);
+                findings.extend(self.cluster_findings().find(is_refused));
             }
             _ if kind == Kind::NetworkPolicy => findings.extend(self.policy_remark(object)),
             _ if matches!(kind, Kind::ConfigMap | Kind::Secret) => {

@@ -125,16 +125,16 @@ impl Explainer<'_> {
         let (id, change) = self.changes(self.end()).take_while(is_later).find(is_decisive)?;
         // The pods are missing because of the rejection, and not because of the change that may end it.
         let cause = self.changes(id).skip_while(is_later).find(is_decisive);
+        let rejection = self.admission_rejection(denial, &event.metadata.namespace);
         let args: Args<'_> = &[
             ("at", &self.time(rejected)),
-            ("message", &self.admission_rejection(denial, &event.metadata.namespace).text),
+            ("message", &rejection.text),
             ("object", &name(change.kind, &change.key)),
             ("changed", &self.time(self.time_of(id))),
         ];
-        Some(
-            self.in_progress(CreationDiagnosis::AwaitsRetry, args)
-                .caused_by(cause.map(|(id, _)| id)),
-        )
+        let finding = self.in_progress(CreationDiagnosis::AwaitsRetry, args);
+        let finding = Finding { refusing_quota: rejection.refusing_quota, ..finding };
+        Some(finding.caused_by(cause.map(|(id, _)| id)))
     }
 
     /// Explains an admission denial that the API server recorded, by naming the object that caused it.
@@ -147,7 +147,8 @@ impl Explainer<'_> {
         let local = |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
         match denial {
             AdmissionDenial::Quota(quota, violation) => {
-                self.quota_rejection(&local(quota), violation)
+                let finding = self.quota_rejection(&local(quota), violation);
+                Finding { refusing_quota: Some(local(quota)), ..finding }
             }
             AdmissionDenial::WebhookUnreachable { webhook, service, error } => {
                 self.webhook_rejection(webhook, service.as_ref(), error)

@@ -16,7 +16,7 @@ crate::simulation_texts::texts! {
     }
 }
 
-const fn predicate_of(expectation: &Expectation) -> Option<&Predicate> {
+pub(super) const fn predicate_of(expectation: &Expectation) -> Option<&Predicate> {
     if let Expectation::Always(spec) | Expectation::Never(spec) = expectation {
         Some(&spec.that)
     } else if let Expectation::Eventually(spec) | Expectation::Settles(spec) = expectation {
@@ -59,6 +59,19 @@ impl<'r> Explainer<'r> {
         expectation: &Expectation,
         object: Option<(Kind, ObjectKey)>,
     ) -> Option<Finding> {
+        if let Some((Kind::HorizontalPodAutoscaler, key)) = &object {
+            return self.kept_replicas(self.get(&key.namespace, &key.name)?);
+        }
+        let workload = self.counted_workload(expectation, object)?;
+        self.kept_replicas(self.autoscaler_of(&workload)?)
+    }
+
+    /// The workload whose `spec.replicas` may be why an expectation on `object` fails.
+    pub(super) fn counted_workload(
+        &self,
+        expectation: &Expectation,
+        object: Option<(Kind, ObjectKey)>,
+    ) -> Option<(Kind, ObjectKey)> {
         let object = if let Expectation::Requests(spec) = expectation {
             let name = spec.traffic.as_ref().map(|name| name.value.as_str());
             let mut clients = self.run.sim().world().clients().iter();
@@ -68,13 +81,9 @@ impl<'r> Explainer<'r> {
             object.or_else(|| counted_service(predicate_of(expectation)?))?
         };
         let (kind, key) = &object;
-        if *kind == Kind::HorizontalPodAutoscaler {
-            return self.kept_replicas(self.get(&key.namespace, &key.name)?);
-        }
         let pod = self.model.pods_of(*kind, key).into_iter().find(|_| *kind == Kind::Service);
         let member = pod.map_or_else(|| object.clone(), |pod| (Kind::Pod, pod.metadata.key()));
         let workload = self.top_controller(&member);
-        let scaler = self.autoscaler_of(&workload)?;
 
         let replicas = self.model.get(workload.0, &workload.1)?.replicas()?;
         let is_well = self.object_problem(workload.0, &workload.1).is_none();
@@ -83,7 +92,7 @@ impl<'r> Explainer<'r> {
         } else {
             depends_on_replicas(predicate_of(expectation)?, replicas, is_well)
         };
-        is_behind.then(|| self.kept_replicas(scaler))?
+        is_behind.then_some(workload)
     }
 
     /// The autoscaler of a workload, if it has never added a pod.

@@ -245,13 +245,17 @@ impl Episode {
         let Some(reason) = self.worst_phase().and_then(RecordedPhase::main_reason) else {
             return Explained::default();
         };
-        let chain = reason.chain_start.map(|fact| explainer.chain(fact, false)).unwrap_or_default();
+        let mut chain =
+            reason.chain_start.map(|fact| explainer.chain(fact, false)).unwrap_or_default();
         let mut finding = reason.finding.clone();
         if self.client().is_some() {
             finding.text = self.summary(explainer);
         }
         let last_step = self.last_step(explainer, &chain);
         let diagnosis = vec![finding];
+        if !explainer.leads_to_origin(&chain, &diagnosis) {
+            chain.clear();
+        }
         (Explanation { at: reason.at, diagnosis, remarks: Vec::new(), chain }, last_step)
     }
 

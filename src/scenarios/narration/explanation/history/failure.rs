@@ -2,7 +2,9 @@
 
 use crate::api::{Kind, Str};
 use crate::explanation::explainer::Explainer;
-use crate::explanation::failed_verdict::{MAX_SUBJECTS, autoscalers_behind, failed_subject};
+use crate::explanation::failed_verdict::{
+    MAX_SUBJECTS, autoscalers_behind, begin_with_writers, failed_subject,
+};
 use crate::explanation::{Explanation, Finding, FindingLevel, Subject, explain, explain_failure};
 use crate::kernel::{SimTime, Span};
 use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause};
@@ -95,14 +97,18 @@ impl Explainer<'_> {
         let explained = episode.map(|episode| episode.explain(self)).or_else(replayed);
         let (mut explanation, last_step) =
             explained.filter(|(explanation, _)| explanation.at < self.now).unwrap_or_else(|| {
-                let diagnosis = autoscalers_behind(self.run, &report, self.lang);
+                let mut diagnosis = autoscalers_behind(self.run, &report, self.lang);
+                begin_with_writers(&mut diagnosis, self.run, &report, self.lang);
                 (Explanation { at: failure.at, diagnosis, ..Explanation::default() }, None)
             });
         let unmet = self.problem(
             EarlierText::NotMet,
             &[
                 ("expectation", &expectations::title(expectation, self.lang)),
-                ("seen", &observed_values::describe_value(&failure.observed, self.lang)),
+                (
+                    "seen",
+                    &observed_values::describe_observed(expectation, &failure.observed, self.lang),
+                ),
             ],
         );
         explanation.diagnosis.insert(0, unmet.because(self.latency_findings(number)));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey, Pod};
 use crate::explanation::explainer::{Explainer, grouped, list, name};
 use crate::explanation::finding::ProblemId;
-use crate::explanation::{Condition, Finding, FindingLevel, Subject, Wait, WaitKind};
+use crate::explanation::{Condition, Finding, FindingLevel, Wait, WaitKind};
 use crate::explanation::{flatten, top_level_owner};
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
@@ -166,7 +166,7 @@ impl Reason {
             root: recurring_root(&finding).map(|root| explainer.problem_id(root)),
             faults,
             onset: explainer.onset(&finding),
-            chain_start: explainer.chain_start(&Subject::Cluster, std::slice::from_ref(&finding)),
+            chain_start: finding.chain_start(),
             pod: pod.map(workload),
             service,
             disruption: disruption.map(|disruption| disruption.text),
