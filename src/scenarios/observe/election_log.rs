@@ -3,6 +3,7 @@
 //! The message log holds only a few seconds of traffic, without terms or log positions. This log ignores all
 //! traffic between elections, so an election stays in it however long ago it took place.
 
+mod etcdctl_writes;
 mod lease;
 mod raft;
 mod replication;
@@ -21,6 +22,7 @@ use crate::wire::etcd::Key;
 use crate::wire::observer_notes::RaftNote;
 use crate::wire::{Msg, Note};
 
+pub use etcdctl_writes::EtcdctlWrite;
 pub use replication::TracedWrite;
 
 /// The number of events that are kept for each group.
@@ -189,6 +191,7 @@ pub struct ElectionLog {
     delivery: Option<raft::MemberDelivery>,
     requests: VecDeque<WaitingRequest>,
     write: Option<TracedWrite>,
+    etcdctl_writes: etcdctl_writes::EtcdctlWrites,
     /// The votes that etcd's leaders have reported. They are kept even if the log is disabled.
     victories: ChunkedList<(SimTime, ElectionVictory)>,
 }
@@ -205,6 +208,7 @@ impl ElectionLog {
             delivery: None,
             requests: VecDeque::new(),
             write: None,
+            etcdctl_writes: etcdctl_writes::EtcdctlWrites::default(),
             victories: ChunkedList::default(),
         }
     }
@@ -228,6 +232,11 @@ impl ElectionLog {
         let mut victories = self.victories.iter().rev();
         let found = victories.find(|(won_at, victory)| *won_at == at && victory.term == term);
         found.map(|(_, victory)| victory)
+    }
+
+    /// The latest writes of `etcdctl` that reached a leader's log, oldest first. Some may have been erased since.
+    pub fn etcdctl_writes(&self) -> impl DoubleEndedIterator<Item = &EtcdctlWrite> {
+        self.etcdctl_writes.entries.iter()
     }
 
     /// When a standby last saw its Lease change, and the Lease's duration.
@@ -307,6 +316,11 @@ impl ElectionLog {
             self.raft.record_restart(record.at, slot);
         } else if let Note::Leading { leads, .. } = record.note {
             self.leases.iter_mut().for_each(|group| group.record_leading(record, leads));
+        } else if let Note::Kubectl { command, outcome: None } = &record.note {
+            self.etcdctl_writes.record_command(command);
+        } else if let Note::Restored(_) = record.note {
+            // A restored cluster begins a new log, which uses the same indexes and terms again.
+            self.etcdctl_writes.entries = ChunkedList::default();
         }
     }
 

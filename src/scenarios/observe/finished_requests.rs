@@ -17,6 +17,7 @@ impl Observation {
         request: &RequestNote,
     ) {
         self.request_rate.record_request(record.at, request, (&self.model, &self.directory));
+        self.client_requests.record_request(record.at, request);
         let is_node_local =
             request.lost.is_none() && is_node_local(request, &self.model, &self.directory);
         let cpu_wait = self.cpu_waits.take(record.actor, request);

@@ -29,6 +29,7 @@
 //! | `json_trace` | facts as JSON lines |
 //! | `audit_log` | the audit trail as JSON |
 //! | `availability_stats` `latency_histogram` | counts and durations: requests, leaderless time, recovery |
+//! | `client_request_history` | each client's losses and latency, second by second |
 //! | `invalidation_journal` | the latest changes, for readers that evaluate incrementally |
 //! | `etcd_operation_history` | etcdctl commands and their results |
 //! | `operating_cost` | manual commands and downtime |
@@ -59,6 +60,7 @@ mod audit_log;
 mod availability_stats;
 mod causal_chain;
 mod causal_graph;
+mod client_request_history;
 mod command_runs;
 mod committed_state;
 mod dump_passwords;
@@ -96,6 +98,7 @@ mod written_volume_data;
 pub use audit_log::audit_event_to_json;
 pub use availability_stats::{Metrics, RequestCounts, WonElection};
 pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
+pub use client_request_history::{ClientRequestHistory, ClientSecond};
 pub use command_runs::CommandRun;
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
 pub use dump_passwords::DumpPasswords;
@@ -170,6 +173,9 @@ pub struct Observation {
     /// Requests per second.
     #[doc(hidden)]
     pub request_rate: RequestsPerSecond,
+    /// Each client's requests per second.
+    #[doc(hidden)]
+    pub client_requests: ClientRequestHistory,
     /// The network paths of requests.
     #[doc(hidden)]
     pub request_paths: RequestPaths,
@@ -230,6 +236,7 @@ impl Observation {
             metrics: Metrics::new(brief),
             upkeep: OperatingCostTracker::default(),
             request_rate: RequestsPerSecond::default(),
+            client_requests: ClientRequestHistory::default(),
             request_paths: RequestPaths::new(brief),
             invariants: Invariants::default(),
             message_log: MessageLog::new(brief),
@@ -265,6 +272,7 @@ impl Observation {
     pub fn forget(&mut self, now: SimTime, counts_events: bool) {
         self.facts.prune(now);
         self.reasons = ReasonLog::default();
+        self.client_requests.disable();
         self.metrics.drops_events = !counts_events;
     }
 
@@ -307,11 +315,12 @@ impl Observation {
         self.last_receiver
     }
 
-    /// Disables the message log, the election log and the recording of request paths.
+    /// Disables the message log, the election log, and the recording of request paths and of each client's seconds.
     #[doc(hidden)]
     pub fn disable_message_log(&mut self) {
         (self.message_log, self.request_paths) = (MessageLog::new(true), RequestPaths::new(true));
         self.elections.disable();
+        self.client_requests.disable();
     }
 
     /// Loads the initial state without creating facts.

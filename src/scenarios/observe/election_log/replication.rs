@@ -68,6 +68,7 @@ impl ElectionLog {
         if node.role() != Role::Leader {
             self.raft.members[member].has_unreplicated = false;
         } else if !appended.is_empty() {
+            self.etcdctl_writes.record_append(at, process, appended.clone());
             self.record_append(sim, member, slot, || first_write(process, appended));
         }
     }
