@@ -33,6 +33,7 @@ mod large_screens;
 mod lecture;
 mod lesson_content;
 mod lesson_pages;
+mod lesson_pictures;
 mod lessons;
 mod map_layers;
 mod map_log;

@@ -134,7 +134,7 @@ fn map_names_zones_and_clients_and_shows_a_rollout_until_it_is_complete() {
 #[test]
 fn map_and_menus_tell_what_is_true_now() {
     let rows = [
-        ("isolated-leader", "g 61400ms enter 1", "★ thinks it leads", "No problem is visible"),
+        ("isolated-leader", "g 61400ms enter 1", "★ old leader", "No problem is visible"),
         ("quorum-loss", "g 90s enter 1", "no majority", "→ Unknown"),
         ("leader-election", "g 70s enter 1 down enter", "(etcd-3) crashed", "deployment/"),
         ("leader-election", "g 70s enter 1 down m", "recover(etcd(3))", "destroy its disk"),

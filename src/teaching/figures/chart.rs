@@ -7,12 +7,14 @@ use crate::cluster::ActorRole;
 use crate::dashboard::picture::{LayerKind, Picture, Plot, PlotKind, StepCurve};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::chart::ChartLabel;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
-use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
+use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length};
+use super::text_fit::text_width;
 use super::{DrawResult, FigureKind, FigureSpec, parts};
 
 pub(super) const KIND: FigureKind = FigureKind {
@@ -22,7 +24,14 @@ pub(super) const KIND: FigureKind = FigureKind {
     draw,
 };
 
-const PLOTS_MAX: usize = 4;
+const PLOTS_MAX: usize = 6;
+/// The heights of a plot's title and of its area, if the chart has at most three plots.
+const WIDE_HEIGHTS: (i32, i32) = (28, 68);
+const NARROW_HEIGHTS: (i32, i32) = (39, 44);
+/// The height of a title in one line, if the chart has more plots.
+const COMPACT_TITLE_HEIGHT: i32 = 23;
+/// The height that the two labels of a value axis need.
+const MIN_PLOT_HEIGHT: i32 = 27;
 
 /// A plot's rectangle and axis ranges.
 #[derive(Clone, Copy)]
@@ -116,10 +125,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let (from, until) = whole.map_or((spec.from, spec.until), |whole| (whole.from, whole.until));
     let times = [from, sim_time_to_millis(chart.now), until];
     let mut axes = Axes { rect: Rect::new(44, 44, page.right() - 46, 0), times, top: 1 };
-    // The total height is fixed, so adding a fourth plot reduces the height of each plot.
-    let (head, total) = if canvas.narrow { (39, 132) } else { (28, 204) };
-    let height = total / to_i32(chart.plots.len().clamp(3, PLOTS_MAX));
-    for plot in chart.plots.iter().take(PLOTS_MAX) {
+    for (plot, head, height) in lay_out_plots(&chart.plots, canvas.narrow) {
         let later =
             whole.and_then(|whole| whole.plots.iter().find(|other| other.subject == plot.subject));
         axes = Axes {
@@ -144,33 +150,102 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     parts::describe_picture(Picture::Chart(Box::new(chart)), canvas.reserve_height(y + 4), lang)
 }
 
-/// `later` is the same plot at the end of the time axis, if it is known.
-fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, later: Option<&Plot>, axes: Axes) {
-    let (rect, page, now) = (axes.rect, canvas.page, axes.x_for_time(axes.times[1]));
-    let value = plot.actual.points.last().and_then(|(_, value)| *value);
-    let is_over = plot.subject == PlotKind::Usage && plot.rule.as_ref().map(|rule| rule.0) < value;
-    let tone = match plot.subject {
-        PlotKind::Losses => StatusColor::Lost,
-        PlotKind::Requests | PlotKind::Usage | PlotKind::Pods if is_over => StatusColor::Warning,
-        PlotKind::Requests | PlotKind::Usage | PlotKind::Pods => StatusColor::Healthy,
+/// The plots that are shown, each with the heights of its title and its area. More than three plots share the
+/// height of three as far as they can, so that the text below the figure barely moves when one appears.
+fn lay_out_plots(plots: &[Plot], is_narrow: bool) -> Vec<(&Plot, i32, i32)> {
+    let mut shown: Vec<(usize, &Plot)> = plots.iter().enumerate().collect();
+    shown.stable_sort_by_key(|(_, plot)| plot.rank);
+    shown.truncate(PLOTS_MAX);
+    shown.stable_sort_by_key(|(index, _)| *index);
+
+    let (head, height) = if is_narrow { NARROW_HEIGHTS } else { WIDE_HEIGHTS };
+    let weight = |plot: &Plot| if plot.subject.is_secondary() { 2 } else { 3 };
+    let weights = shown.iter().map(|(_, plot)| weight(plot)).sum::<i32>().max(9);
+    let is_crowded = shown.len() > 3;
+    let lay_out = |(_, plot): (usize, _)| {
+        let is_compact = if is_narrow { !has_two_title_lines(plot) } else { is_crowded };
+        let share = 3 * height * weight(plot) / weights;
+        (plot, if is_compact { COMPACT_TITLE_HEIGHT } else { head }, share.max(MIN_PLOT_HEIGHT))
     };
+    shown.into_iter().map(lay_out).collect()
+}
+
+/// Whether a phone shows the plot's values below its name.
+const fn has_two_title_lines(plot: &Plot) -> bool {
+    !plot.subject.is_secondary()
+}
+
+/// Draws a plot's name and current values above `rect`.
+fn draw_title(canvas: &mut SvgCanvas, plot: &Plot, rect: Rect, is_over: bool) {
+    let (page, y) = (canvas.page, rect.y - 6);
     let labels = [Some(&plot.actual), plot.desired.as_ref()].into_iter().flatten();
     let label = labels.map(|curve| curve.label.as_str()).collect::<Vec<_>>().join(" · ");
     let label = if is_over { format!("▲ {label}") } else { label };
-    canvas.open_group(tone, None);
-    if canvas.narrow {
-        canvas.draw_text("s", (page.x, rect.y - 21), page.w, &plot.title);
-        canvas.draw_text("c", (page.x, rect.y - 6), page.w, &label);
+    let is_stacked = canvas.narrow && has_two_title_lines(plot);
+    if is_stacked {
+        canvas.draw_text("s", (page.x, y - 15), page.w, &plot.title);
     } else {
-        canvas.draw_text("s", (page.x, rect.y - 6), page.w / 2, &plot.title);
-        canvas.draw_text("e c", (page.right(), rect.y - 6), page.w / 2, &label);
+        canvas.draw_text("s", (page.x, y), page.w / 2, &plot.title);
     }
+
+    // The losses take the usual place of the values, which move beside the name.
+    let (class, at, width) = if is_stacked {
+        ("c", (page.x, y), page.w)
+    } else {
+        ("e c", (page.right(), y), page.w / 2)
+    };
+    let Some(lost) = &plot.lost else { return canvas.draw_text(class, at, width, &label) };
+    let beside = (page.x + text_width(&plot.title, true) + 10, if is_stacked { y - 15 } else { y });
+    canvas.draw_text("c", beside, page.w / 2, &label);
+    canvas.open_group(StatusColor::Lost, None);
+    canvas.draw_text(&format!("s {class}"), at, width, &format!("× {}", lost.label));
+    canvas.close_group();
+}
+
+/// Shades and labels the periods in which a metric has no value.
+fn draw_metric_gaps(canvas: &mut SvgCanvas, plot: &Plot, axes: Axes) {
+    let (rect, label) = (axes.rect, ChartLabel::NoMetrics.text(canvas.lang));
+    let width = text_width(label, false);
+    // The label of the target is just above its line.
+    let is_rule_low =
+        plot.rule.as_ref().is_some_and(|(value, _)| axes.y_for_value(*value) > rect.y + rect.h / 2);
+    let baseline = if is_rule_low { rect.y + 13 } else { rect.bottom() - 4 };
+    let mut free = rect.x;
+    for gap in plot.metric_gaps(SimTime::from_nanos(axes.times[1] * 1_000_000)) {
+        let [left, right] = [gap.from, gap.until].map(|at| axes.x_for_time(sim_time_to_millis(at)));
+        if right == rect.x || gap.is_initial && right - left < width {
+            continue;
+        }
+        canvas.draw_rect("mark", Rect { x: left, w: (right - left).max(2), ..rect });
+        let x = (left.midpoint(right) - width / 2).min(rect.right() - width).max(rect.x);
+        if x >= free {
+            let class = if right - left < width { "m halo" } else { "m" };
+            canvas.draw_text(class, (x + width / 2, baseline), width, label);
+            free = x + width;
+        }
+    }
+}
+
+/// `later` is the same plot at the end of the time axis, if it is known.
+fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, later: Option<&Plot>, axes: Axes) {
+    let (rect, now) = (axes.rect, axes.x_for_time(axes.times[1]));
+    let value = plot.actual.points.last().and_then(|(_, value)| *value);
+    let is_over = plot.subject == PlotKind::Usage && plot.rule.as_ref().map(|rule| rule.0) < value;
+    let tone = if plot.subject == PlotKind::Losses {
+        StatusColor::Lost
+    } else if is_over {
+        StatusColor::Warning
+    } else {
+        StatusColor::Healthy
+    };
+    canvas.open_group(tone, None);
+    draw_title(canvas, plot, rect, is_over);
     canvas.draw_rect("band", rect);
     canvas.draw_text(
         "e q",
         (rect.x - 4, rect.y + 11),
         40,
-        &plot.unit.format_value(canvas.lang, axes.top),
+        &plot.format_value(canvas.lang, axes.top),
     );
     canvas.draw_text("e q", (rect.x - 4, rect.bottom()), 40, "0");
     if let Some(later) = later {
@@ -181,6 +256,11 @@ fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, later: Option<&Plot>, axes: Ax
     }
     let paths = axes.step_paths(&plot.actual);
     canvas.draw_path("area", &paths.area);
+    if let Some(lost) = &plot.lost {
+        canvas.open_group(StatusColor::Lost, None);
+        canvas.draw_path("area lost", &axes.step_paths(lost).area);
+        canvas.close_group();
+    }
     canvas.draw_path("pen", &paths.line);
     if let Some(value) = value {
         canvas.draw_circle("ink", (now, axes.y_for_value(value)), 4);
@@ -195,4 +275,5 @@ fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, later: Option<&Plot>, axes: Ax
         let baseline = if y < rect.y + 18 { y + 15 } else { y - 4 };
         canvas.draw_text("e halo", (rect.right() - 4, baseline), rect.w, label);
     }
+    draw_metric_gaps(canvas, plot, axes);
 }

@@ -18,6 +18,8 @@ pub(super) const ROW_HEIGHT: i32 = parts::PROCESS_HEIGHT + 4;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mark {
     Leader,
+    /// An etcd member that still acts as the leader, although another one leads in a later term.
+    OldLeader,
     Standby,
     /// No scheduler, or no controller manager, holds the Lease.
     Leaderless,
@@ -29,8 +31,11 @@ impl Mark {
         let has_lease = matches!(process.role, ActorRole::Scheduler(_) | ActorRole::Controllers(_));
         // The initial election at cluster startup does not count as an outage.
         let is_outage = cluster.shut.is_some() || !cluster.idle.is_empty();
+        let is_deposed =
+            cluster.etcd.iter().any(|member| member.is_deposed && member.name == process.name);
         match replicas().any(|replica| replica.is_leader) {
             _ if !process.is_running => None,
+            _ if is_deposed => Some(Mark::OldLeader),
             _ if process.is_leader => (replicas().count() > 1).then_some(Mark::Leader),
             true => has_lease.then_some(Mark::Standby),
             false => (has_lease && is_outage).then_some(Mark::Leaderless),
@@ -40,6 +45,7 @@ impl Mark {
     fn label(self, lang: Lang) -> &'static str {
         match self {
             Mark::Leader => PictureLabel::Leader.text(lang),
+            Mark::OldLeader => PictureLabel::OldLeader.text(lang),
             Mark::Standby => FigureLabel::Standby.text(lang),
             Mark::Leaderless => FigureLabel::Leaderless.text(lang),
         }
@@ -49,12 +55,12 @@ impl Mark {
         match self {
             Mark::Leader => StatusColor::Healthy,
             Mark::Standby => StatusColor::Off,
-            Mark::Leaderless => StatusColor::Warning,
+            Mark::OldLeader | Mark::Leaderless => StatusColor::Warning,
         }
     }
 
     fn draw_icon(self, canvas: &mut SvgCanvas, (x, y): Point) {
-        if self == Mark::Leader {
+        if matches!(self, Mark::Leader | Mark::OldLeader) {
             canvas.draw_path(
                 "ink",
                 &format!(
@@ -152,7 +158,9 @@ pub(super) fn draw(
         y += ROW_HEIGHT;
     }
     let mut right = band.right() - 8;
-    let legend = [Mark::Leaderless, Mark::Leader].into_iter().filter(|mark| marks.contains(mark));
+    let legend = [Mark::Leaderless, Mark::OldLeader, Mark::Leader]
+        .into_iter()
+        .filter(|mark| marks.contains(mark));
     for mark in legend.take(if canvas.narrow { 1 } else { 2 }) {
         canvas.open_group(mark.tone(), None);
         canvas.draw_text("e c", (right, y + 12), 80, mark.label(lang));

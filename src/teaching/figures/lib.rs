@@ -18,7 +18,7 @@
 //! | `service_traffic` | past requests and removed endpoints in the Services layer |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; an API request's three checks |
-//! | `election_steps` `raft_logs` | the steps of an election; the members' logs |
+//! | `election_steps` `raft_logs` `slow_links` | the steps of an election; the members' logs; slow or lossy links |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 
 extern crate self as figures;
@@ -50,6 +50,7 @@ mod raft_logs;
 mod request;
 mod runtime;
 mod service_traffic;
+mod slow_links;
 mod spec;
 mod store;
 mod text_fit;

@@ -63,8 +63,20 @@ pub(super) fn draw_frame(
         svg: canvas.finish(drawn.height),
         headline: drawn.head.says,
         detail: drawn.head.more,
-        text: drawn.text.join(". ").replace(".. ", ". ").replace(":. ", ": "),
+        text: join_sentences(&drawn.text),
         clock: format_clock(cx.lang, cx.run.now().since(SimTime::ZERO), spec),
         link: String::new(),
     }
+}
+
+/// Joins sentences, with a full stop after each but the last that has no closing punctuation.
+fn join_sentences(sentences: &[String]) -> String {
+    let mut text = String::new();
+    for sentence in sentences {
+        if !text.is_empty() {
+            text.push_str(if text.ends_with(['.', ':']) { " " } else { ". " });
+        }
+        text.push_str(sentence);
+    }
+    text
 }

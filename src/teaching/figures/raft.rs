@@ -18,7 +18,7 @@ use crate::ui_texts::figures::FigureLabel;
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls;
 use super::text_fit::{LINE_HEIGHT, text_width};
-use super::{DrawResult, FigureKind, FigureSpec, election_steps, parts, raft_logs};
+use super::{DrawResult, FigureKind, FigureSpec, election_steps, parts, raft_logs, slow_links};
 
 pub(super) const KIND: FigureKind =
     FigureKind { name: "raft", view: "raft", fits: supports_scenario, draw };
@@ -37,16 +37,14 @@ pub(super) fn supports_scenario(plan: &Plan) -> bool {
         && plan.cluster.nodes.len() <= 10
 }
 
-pub(super) const fn role_style(role: EtcdMemberState) -> (StatusColor, PictureLabel) {
+pub(super) const fn role_color(role: EtcdMemberState) -> StatusColor {
     match role {
-        EtcdMemberState::Leader => (StatusColor::Healthy, PictureLabel::Leader),
-        EtcdMemberState::Follower => (StatusColor::Plain, PictureLabel::Follower),
-        EtcdMemberState::Learner => (StatusColor::Starting, PictureLabel::Learner),
-        EtcdMemberState::Unstarted => (StatusColor::Off, PictureLabel::Unstarted),
-        EtcdMemberState::Removed => (StatusColor::Off, PictureLabel::Removed),
-        EtcdMemberState::Candidate => (StatusColor::Warning, PictureLabel::Candidate),
-        EtcdMemberState::Dead => (StatusColor::Lost, PictureLabel::Dead),
-        EtcdMemberState::Frozen => (StatusColor::Lost, PictureLabel::Frozen),
+        EtcdMemberState::Leader => StatusColor::Healthy,
+        EtcdMemberState::Follower => StatusColor::Plain,
+        EtcdMemberState::Learner => StatusColor::Starting,
+        EtcdMemberState::Unstarted | EtcdMemberState::Removed => StatusColor::Off,
+        EtcdMemberState::Candidate => StatusColor::Warning,
+        EtcdMemberState::Dead | EtcdMemberState::Frozen => StatusColor::Lost,
     }
 }
 
@@ -73,23 +71,14 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     // The candidates for a Lease never talk to each other.
     let is_raft = election.lease.is_none();
     if is_raft {
-        draw_links(canvas, cx, centres);
+        draw_links(canvas, cx, &election, centres);
     }
     for ((index, member), centre) in election.seats.iter().enumerate().zip(centres) {
         let is_slow = is_raft && figure_models::has_slow_disk(cx, index);
         draw_member(canvas, &election, member, index, *centre, is_slow);
     }
     if is_raft {
-        let mut messages = figure_models::raft_messages(cx, spec.message_lifetime());
-        // A message from before a fault would seem to cross a cut link, or to come from a dead member.
-        messages.retain(|(_, message)| {
-            let is_down =
-                election.seats.get(message.from).is_some_and(|from| from.standing.is_down());
-            message.lost
-                || !is_down && !figure_models::is_partitioned(cx, [message.from, message.to])
-        });
-        messages.retain(|(_, message)| part.is_none_or(|part| part.shows_message(message.word)));
-        draw_messages(canvas, &messages, centres);
+        draw_messages(canvas, &visible_messages(cx, spec, &election), centres);
         for toggle in leader_toggles(&election, canvas.lang) {
             canvas.add_toggle(toggle);
         }
@@ -101,6 +90,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     } else if is_raft && part != Some(RaftPart::Heartbeats) {
         canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
     }
+    ring_bottom = slow_links::draw_captions(canvas, &election.slow_links, ring_bottom);
     let area = if canvas.narrow {
         canvas.page.with_y_and_height(ring_bottom + 4, 0)
     } else {
@@ -118,24 +108,51 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     parts::describe_picture(Picture::Ballot(Box::new(election)), height, canvas.lang)
 }
 
+fn visible_messages(
+    cx: &ViewContext<'_>,
+    spec: &FigureSpec,
+    election: &ElectionPicture,
+) -> Vec<(SimTime, ElectionMessage)> {
+    let mut messages = figure_models::raft_messages(cx, spec.message_lifetime());
+    // A message from before a fault would seem to cross a cut link, or to come from a dead member.
+    messages.retain(|(_, message)| {
+        let is_down = election.seats.get(message.from).is_some_and(|from| from.standing.is_down());
+        message.lost || !is_down && !figure_models::is_partitioned(cx, [message.from, message.to])
+    });
+    if let Some(part) = spec.raft_part() {
+        messages.retain(|(_, message)| part.shows_message(message.word));
+    }
+    messages
+}
+
 fn interpolate(from: Point, to: Point, percent: i32) -> Point {
     (from.0 + (to.0 - from.0) * percent / 100, from.1 + (to.1 - from.1) * percent / 100)
 }
 
 /// Draws a link between each pair of members; clicking it cuts the link.
-fn draw_links(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, centres: &[Point]) {
+fn draw_links(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
+    election: &ElectionPicture,
+    centres: &[Point],
+) {
     for (first, from) in centres.iter().enumerate() {
         for (other, to) in centres.iter().enumerate().skip(first + 1) {
             let is_cut = figure_models::is_partitioned(cx, [first, other]);
             let [a, b] = [first, other].map(|index| format!("etcd({})", index + 1));
             let name = format!("etcd-{}–{}", first + 1, other + 1);
-            let tone = if is_cut { StatusColor::Warning } else { StatusColor::Plain };
+            let slow = election.slow_links.iter().find(|link| link.pairs.contains(&[first, other]));
+            let tone =
+                if is_cut || slow.is_some() { StatusColor::Warning } else { StatusColor::Plain };
             canvas.open_group(
                 tone,
                 Some(fault_controls::partition_toggle(canvas, &name, [&a, &b], is_cut)),
             );
             canvas.draw_line("hit", *from, *to);
-            canvas.draw_line(if is_cut { "gap" } else { "wire" }, *from, *to);
+            match slow {
+                Some(link) => slow_links::draw_link(canvas, link, *from, *to),
+                None => canvas.draw_line(if is_cut { "gap" } else { "wire" }, *from, *to),
+            }
             if is_cut {
                 canvas.draw_scissors_icon(interpolate(*from, *to, 50));
             }
@@ -154,7 +171,7 @@ fn draw_member(
 ) {
     let lang = canvas.lang;
     let is_deposed = member.led && !member.standing.is_down();
-    let tone = if is_deposed { StatusColor::Warning } else { role_style(member.standing).0 };
+    let tone = if is_deposed { StatusColor::Warning } else { role_color(member.standing) };
     canvas.open_group(tone, Some(member_toggle(member, index, lang)));
     if election.marks_timers() && member.timer.is_some() {
         canvas.draw_circle("mark", (x, y), RADIUS + 10);
@@ -199,6 +216,9 @@ fn draw_member(
     // The top member's links point down, so its note goes on the side.
     let (class, at) =
         if index == 0 { ("s c", (x + RADIUS + 12, y)) } else { ("m s c", (x, y + RADIUS + 22)) };
+    // In a ring of five, the notes of the members at the sides lie on links.
+    let is_on_links = election.seats.len() > THREE_MEMBER_LAYOUT.len() && matches!(index, 1 | 4);
+    let class = if is_on_links { "m s c halo" } else { class };
     canvas.draw_text(class, at, 104, &note);
     canvas.close_group();
     if has_slow_disk && note.is_empty() {

@@ -1,6 +1,7 @@
-//! The logs of etcd's members, aligned by index, and the entries that a member has just erased.
+//! The logs of etcd's members, aligned by index, with the keys and values that `etcdctl` wrote, and the entries that
+//! a member has just erased.
 
-use crate::dashboard::picture::{ElectionMember, ElectionPicture, EtcdMemberState};
+use crate::dashboard::picture::{DrawnColumn, ElectionMember, ElectionPicture, EtcdMemberState};
 use crate::kernel::StableSort as _;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::election::ElectionText;
@@ -11,6 +12,23 @@ use super::text_fit::text_width;
 
 const CELL_WIDTH: i32 = 30;
 const NAME_WIDTH: i32 = 54;
+/// The width of omitted entries, if writes need the room.
+const NARROW_GAP: i32 = 14;
+/// The height of an entry that has a write below its term.
+const TWO_LINE_HEIGHT: i32 = 32;
+/// The widths to which the writes are shortened, until the main ones fit.
+const WRITE_WIDTHS: [usize; 4] = [200, 150, 118, 95];
+
+/// A column, and the rectangle of its entry in the first row.
+type PlacedColumn = (DrawnColumn, Rect);
+
+/// An entry of a log, or a sample in the legend.
+struct Cell<'a> {
+    tone: StatusColor,
+    rect: Rect,
+    term: String,
+    write: Option<&'a str>,
+}
 
 /// Draws the last entries of each member's log and returns the y coordinate of the bottom edge. A compact
 /// drawing has no title and no legend.
@@ -26,25 +44,27 @@ pub(super) fn draw_logs(
         (false, true) => (area.y + 31, 20, 3),
         (false, false) => (area.y + 31, 26, 3),
     };
+    let height = if election.writes.is_empty() { height } else { TWO_LINE_HEIGHT };
     if !is_compact {
         canvas.draw_text("", (area.x, area.y + 14), area.w, FigureLabel::Logs.text(lang));
     }
-    let cell = |column: usize, row: usize| {
-        let x = area.x + NAME_WIDTH + to_i32(column) * CELL_WIDTH;
-        Rect::new(x, top + 5 + to_i32(row) * (height + gap), CELL_WIDTH - 3, height)
-    };
-    let bottom = cell(0, election.seats.len() + usize::from(election.erasure().is_some())).y;
+    let row_y = |row: usize| top + 5 + to_i32(row) * (height + gap);
+    let bottom = row_y(election.seats.len() + usize::from(election.erasure().is_some()));
+    let first_row = Rect::new(area.x + NAME_WIDTH, row_y(0), area.w - NAME_WIDTH, height);
+    let columns = place_columns(election, first_row);
     canvas.draw_text("q", (area.x, top), 46, FigureLabel::Index.text(lang));
-    draw_indexes(canvas, election, Rect::new(cell(0, 0).x, top - 13, 0, bottom - top + 13));
-    let mut entries = Vec::new();
+    draw_indexes(canvas, election, &columns, top, bottom);
+
+    let mut cells = Vec::new();
     for (row, member) in election.seats.iter().enumerate() {
-        canvas.draw_text("", (area.x, cell(0, row).y + height / 2 + 5), 50, &member.name);
-        entries.extend((0..election.columns.len()).filter_map(|column| {
-            let (tone, term) = entry_in_column(election, member, column)?;
-            Some((tone, cell(column, row), term.to_string()))
-        }));
+        canvas.draw_text("", (area.x, row_y(row) + height / 2 + 5), 50, &member.name);
+        for (column, rect) in &columns {
+            let Some((tone, term)) = entry_in_column(election, member, column) else { continue };
+            let rect = Rect { y: row_y(row), ..*rect };
+            cells.push(Cell { tone, rect, term: term.to_string(), write: column.write_of(term) });
+        }
     }
-    let has_unsaved = entries.iter().any(|(tone, ..)| *tone == StatusColor::Warning);
+    let has_unsaved = cells.iter().any(|cell| cell.tone == StatusColor::Warning);
     let legend = [
         (StatusColor::Healthy, FigureLabel::Committed.text(lang)),
         (StatusColor::Off, FigureLabel::Uncommitted.text(lang)),
@@ -55,39 +75,70 @@ pub(super) fn draw_logs(
     ];
     let mut x = area.x;
     for (tone, label) in legend.into_iter().filter(|_| !is_compact) {
-        entries.push((tone, Rect::new(x, bottom + 5, 14, 14), String::new()));
+        let rect = Rect::new(x, bottom + 5, 14, 14);
+        cells.push(Cell { tone, rect, term: String::new(), write: None });
         canvas.draw_text("q", (x + 18, bottom + 17), 100, label);
         x += 25 + text_width(label, false);
     }
     // Use one SVG group per colour rather than per entry, to reduce the size of the page.
-    entries.stable_sort_by_key(|(tone, ..)| *tone as u8);
-    for group in entries.chunk_by(|a, b| a.0 == b.0) {
-        canvas.open_group(group[0].0, None);
-        group.iter().for_each(|(tone, rect, term)| draw_entry(canvas, *tone, *rect, term));
+    cells.stable_sort_by_key(|cell| cell.tone as u8);
+    for group in cells.chunk_by(|a, b| a.tone == b.tone) {
+        canvas.open_group(group[0].tone, None);
+        group.iter().for_each(|cell| draw_cell(canvas, cell));
         canvas.close_group();
     }
-    draw_erased_entries(canvas, election, area.x, |column| cell(column, election.seats.len()));
+    let erased_row = area.with_y_and_height(row_y(election.seats.len()), height);
+    draw_erased_entries(canvas, election, &columns, erased_row);
     if is_compact { bottom } else { bottom + 20 }
 }
 
-/// Draws the index above each column, and marks the columns of the latest event.
-fn draw_indexes(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) {
-    // Longer indexes would overlap, so only every second one is shown.
-    let step = if election.columns.iter().flatten().any(|index| *index > 999) { 2 } else { 1 };
-    for (count, (column, index)) in election.columns.iter().enumerate().rev().enumerate() {
-        let x = area.x + to_i32(column) * CELL_WIDTH;
-        let is_marked = index.is_some_and(|index| election.is_marked(index));
-        if is_marked {
-            canvas.draw_rect("mark", Rect::new(x - 2, area.y, CELL_WIDTH + 1, area.h));
+fn place_columns(election: &ElectionPicture, row: Rect) -> Vec<PlacedColumn> {
+    let to_usize = |pixels: i32| usize::try_from(pixels).unwrap_or(0);
+    let width = |column: &DrawnColumn| {
+        if column.index.is_none() && !election.writes.is_empty() {
+            return NARROW_GAP;
         }
-        if count % step == 0 {
-            let text = index.map_or("…".to_owned(), |index| index.to_string());
-            canvas.draw_text(
-                if is_marked { "m s" } else { "m q" },
-                (x + 14, area.y + 13),
-                44,
-                &text,
-            );
+        let writes = column.writes.iter().map(|(_, text)| text_width(text, false) + 9);
+        writes.fold(CELL_WIDTH, i32::max)
+    };
+    let columns = election.fit_columns(
+        to_usize(row.w),
+        &WRITE_WIDTHS,
+        |text| to_usize(text_width(text, false)),
+        |column| to_usize(width(column)),
+    );
+
+    let (mut x, mut placed) = (row.x, Vec::new());
+    for column in columns {
+        let rect = Rect { x, w: width(&column) - 3, ..row };
+        x = rect.right() + 3;
+        placed.push((column, rect));
+    }
+    placed
+}
+
+/// Draws the index above each column, and marks the columns of the latest event.
+fn draw_indexes(
+    canvas: &mut SvgCanvas,
+    election: &ElectionPicture,
+    columns: &[PlacedColumn],
+    baseline: i32,
+    bottom: i32,
+) {
+    // Long indexes would overlap, so one is left out if its right neighbour needs the room.
+    let mut free = i32::MAX;
+    for (column, rect) in columns.iter().rev() {
+        let is_marked = column.index.is_some_and(|index| election.is_marked(index));
+        if is_marked {
+            let top = baseline - 13;
+            canvas.draw_rect("mark", Rect::new(rect.x - 2, top, rect.w + 4, bottom - top));
+        }
+        let text = column.index.map_or("…".to_owned(), |index| index.to_string());
+        let half = text_width(&text, false) / 2;
+        if rect.center_x() + half <= free || column.index.is_none() {
+            let class = if is_marked { "m s" } else { "m q" };
+            canvas.draw_text(class, (rect.center_x() + 1, baseline), 44, &text);
+            free = if column.index.is_some() { rect.center_x() - half - 2 } else { free };
         }
     }
 }
@@ -96,11 +147,12 @@ fn draw_indexes(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) 
 fn entry_in_column(
     election: &ElectionPicture,
     member: &ElectionMember,
-    column: usize,
+    column: &DrawnColumn,
 ) -> Option<(StatusColor, u64)> {
-    let (index, term) = (election.columns[column]?, (*member.column_terms.get(column)?)?);
+    let index = column.index?;
+    let term = election.term_in(member, index)?;
     let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
-    let tone = match leader.and_then(|leader| *leader.column_terms.get(column)?) {
+    let tone = match leader.and_then(|leader| election.term_in(leader, index)) {
         Some(leader_term) if leader_term != term => StatusColor::Lost,
         Some(_) | None if election.is_unsaved(member, index) => StatusColor::Warning,
         Some(_) | None if index <= member.commit => StatusColor::Healthy,
@@ -113,32 +165,53 @@ fn entry_in_column(
 fn draw_erased_entries(
     canvas: &mut SvgCanvas,
     election: &ElectionPicture,
-    left: i32,
-    cell: impl Fn(usize) -> Rect,
+    columns: &[PlacedColumn],
+    area: Rect,
 ) {
     let Some(row) = election.erasure() else { return };
-    let (lang, mut last) = (canvas.lang, cell(0));
-    let baseline = last.y + last.h / 2 + 5;
+    let (lang, baseline) = (canvas.lang, area.y + area.h / 2 + 5);
+    let mut right = area.x + NAME_WIDTH;
     canvas.open_group(StatusColor::Lost, None);
-    canvas.draw_text("c", (left, baseline), 50, ElectionText::ErasedRow.text(lang));
-    for (column, index) in election.columns.iter().enumerate() {
-        let Some(term) = index.and_then(|index| row.term_at(index)) else { continue };
-        last = cell(column);
-        draw_entry(canvas, StatusColor::Plain, last, &term.to_string());
-        canvas.draw_line("pen", (last.x + 2, last.bottom() - 2), (last.right() - 2, last.y + 2));
+    canvas.draw_text("c", (area.x, baseline), 50, ElectionText::ErasedRow.text(lang));
+    for (column, rect) in columns {
+        let Some(term) = column.index.and_then(|index| row.term_at(index)) else { continue };
+        let (rect, write) = (Rect { y: area.y, ..*rect }, column.write_of(term));
+        draw_cell(canvas, &Cell { tone: StatusColor::Plain, rect, term: term.to_string(), write });
+        if write.is_some() {
+            // The line is thin, so that the value can still be read.
+            let y = rect.bottom() - 9;
+            canvas.draw_line("frame solid", (rect.x + 2, y), (rect.right() - 2, y));
+        } else {
+            canvas.draw_line(
+                "pen",
+                (rect.x + 2, rect.bottom() - 2),
+                (rect.right() - 2, rect.y + 2),
+            );
+        }
+        right = rect.right();
     }
-    let room = cell(election.columns.len()).x - last.right() - 8;
+    let room = area.right() - right - 8;
     if let Some(member) = election.seats.get(row.lane).filter(|_| room > 2 * CELL_WIDTH) {
         let text = ElectionText::ErasedBy.fill(lang, &[("name", member.name.as_str())]);
-        canvas.draw_text("c", (last.right() + 8, baseline), room, &text);
+        canvas.draw_text("c", (right + 8, baseline), room, &text);
     }
     canvas.close_group();
 }
 
-fn draw_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &str) {
+fn draw_cell(canvas: &mut SvgCanvas, cell: &Cell<'_>) {
+    let rect = cell.rect;
     canvas.draw_rect("box", rect);
-    if tone == StatusColor::Lost {
+    if cell.tone == StatusColor::Lost {
         canvas.draw_path("ink", &format!("M{} {}h-10l10 10z", rect.right(), rect.y));
     }
-    canvas.draw_text("m", (rect.center_x(), rect.y + rect.h / 2 + 5), rect.w, term);
+    let Some(write) = cell.write else {
+        return canvas.draw_text(
+            "m",
+            (rect.center_x(), rect.y + rect.h / 2 + 5),
+            rect.w,
+            &cell.term,
+        );
+    };
+    canvas.draw_text("m q", (rect.center_x(), rect.y + 13), rect.w, &cell.term);
+    canvas.draw_text("m", (rect.center_x(), rect.bottom() - 5), rect.w, write);
 }

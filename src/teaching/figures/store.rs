@@ -72,9 +72,12 @@ fn draw_members(
     canvas.draw_text("m q", (band.center_x(), band.bottom() - 6), band.w - 12, &text[0]);
     let cells = band.inset(4).with_y_and_height(band.y + 2, 84).columns(cluster.etcd.len(), 2);
     for (member, cell) in cluster.etcd.iter().zip(cells) {
-        let (tone, label) = raft::role_style(member.standing);
-        let label = if member.is_deposed { PictureLabel::ThinksItLeads } else { label };
-        let label = if member.is_slow { PictureLabel::SlowDisk } else { label }.text(lang);
+        let tone = if member.is_deposed {
+            StatusColor::Warning
+        } else {
+            raft::role_color(member.standing)
+        };
+        let label = if member.is_slow { PictureLabel::SlowDisk.text(lang) } else { member.role };
         let process = processes.iter().find(|process| process.name == member.name);
         canvas.open_group(
             tone,

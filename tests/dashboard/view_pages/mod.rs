@@ -48,16 +48,13 @@ fn raft_view_shows_no_leader_after_a_crash_until_a_new_one_is_elected() {
         if at == 60_500 {
             assert_eq!(last, 0);
             assert_contains(&raft, &["✖ lider yok", "✖ 60,000 s anından beri lidersiz (500 ms)"]);
-            assert_contains(
-                &raft,
-                &["Durum: ✖ çöktü", "/15 tik", "gereken: 2 / 3 üye; çalışan: 2"],
-            );
+            assert_contains(&raft, &["Durum: ✖ öldü", "/15 tik", "gereken: 2 / 3 üye; çalışan: 2"]);
         }
     }
     assert_eq!(last, 1);
     let after = render_page(&run, "raft", &default_selection());
     let crashed: Vec<_> =
-        member_states(&after).into_iter().filter(|(_, entry)| entry == "✖ çöktü").collect();
+        member_states(&after).into_iter().filter(|(_, entry)| entry == "✖ öldü").collect();
     assert_eq!(crashed.len(), 1);
     assert_contains(&after, &["toplam lidersiz süre", "1 kez", "✔ işlendi", "- yok"]);
     let ascii = render_page(&run, "raft", &ViewSelection { ascii: true, ..default_selection() });
@@ -102,7 +99,7 @@ fn stale_leader_is_not_marked_as_leader() {
     run.play_until(secs(45));
     let raft = render_page(&run, "raft", &default_selection());
     assert_eq!(leader_count(&raft), 1, "{:?}", member_states(&raft));
-    assert_contains(&raft, &["✖ donduruldu (lider olduğunu sanıyor)"]);
+    assert_contains(&raft, &["✖ dondu (lider olduğunu sanıyor)"]);
 }
 
 /// Returns the selection that makes the messages view list every message.

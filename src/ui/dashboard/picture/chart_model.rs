@@ -51,6 +51,17 @@ pub enum PlotKind {
     Usage,
     /// Ready pods, with a reference line at `maxReplicas`.
     Pods,
+    /// The mean latency of the served requests, in thousandths of a millisecond.
+    Latency,
+    /// Ready worker nodes.
+    Nodes,
+}
+
+impl PlotKind {
+    /// Whether the plot gets less room than those of the autoscaler's own inputs and output.
+    pub const fn is_secondary(self) -> bool {
+        matches!(self, PlotKind::Latency | PlotKind::Nodes)
+    }
 }
 
 /// One quantity with its own value axis, starting at zero.
@@ -61,12 +72,23 @@ pub struct Plot {
     pub unit: ValueUnit,
     pub actual: StepCurve,
     pub desired: Option<StepCurve>,
+    /// In a plot of the load, the requests that are lost, once any has been.
+    pub lost: Option<StepCurve>,
     /// The value and label of the reference line.
     pub rule: Option<(u64, String)>,
     /// The time and replica change of each rescale.
     pub scalings: Vec<(SimTime, i64)>,
     /// If not all plots fit, those with the highest rank are omitted.
     pub rank: usize,
+}
+
+/// A period in which a metric has no value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MetricGap {
+    pub from: SimTime,
+    pub until: SimTime,
+    /// Whether the metric had no value before either. Every autoscaler begins with such a period.
+    pub is_initial: bool,
 }
 
 /// A step function.
@@ -97,16 +119,56 @@ impl StepCurve {
 }
 
 impl Plot {
-    /// The maximum of the actual and desired curves.
+    /// The maximum of the actual and desired curves. Requests that time out together can make the losses exceed the
+    /// load, and are then cut off, so that they do not flatten it.
     pub fn peak(&self) -> u64 {
         self.actual.peak_value().max(self.desired.as_ref().map_or(0, StepCurve::peak_value))
+    }
+
+    /// Formats a value of this plot with its unit.
+    pub fn format_value(&self, lang: Lang, value: u64) -> String {
+        match self.subject {
+            PlotKind::Latency if value >= 1_000_000 => {
+                format!("{} s", number_format::format_tenths(lang, (value + 50_000) / 100_000))
+            }
+            PlotKind::Latency => number_format::format_span(lang, Span::micros(value)),
+            PlotKind::Requests
+            | PlotKind::Losses
+            | PlotKind::Usage
+            | PlotKind::Pods
+            | PlotKind::Nodes => self.unit.format_value(lang, value),
+        }
+    }
+
+    /// The latest value with its unit, if it is known.
+    pub fn current_value(&self, lang: Lang) -> Option<String> {
+        Some(self.format_value(lang, self.actual.points.last()?.1?))
+    }
+
+    /// The periods up to `now` in which the autoscaler had no value of this metric.
+    pub fn metric_gaps(&self, now: SimTime) -> Vec<MetricGap> {
+        let mut gaps = Vec::new();
+        if self.subject != PlotKind::Usage {
+            return gaps;
+        }
+        let mut runs =
+            self.actual.points.chunk_by(|a, b| a.1.is_some() == b.1.is_some()).peekable();
+        let mut is_initial = true;
+        while let Some(run) = runs.next() {
+            if let Some(&(from, None)) = run.first() {
+                let until = runs.peek().and_then(|next| next.first()).map_or(now, |(at, _)| *at);
+                gaps.push(MetricGap { from, until, is_initial });
+            }
+            is_initial = false;
+        }
+        gaps
     }
 
     /// Returns the maximum of the value axis, which is a round number large enough to include the curves and
     /// the reference line.
     pub fn axis_max(&self) -> u64 {
         let max = self.peak().max(self.rule.as_ref().map_or(0, |(value, _)| *value)).max(1_000);
-        if self.subject == PlotKind::Pods {
+        if matches!(self.subject, PlotKind::Pods | PlotKind::Nodes) {
             // Without a limit, leave headroom of one pod so that the area does not fill the plot.
             return if self.rule.is_some() { max } else { max.saturating_add(1_000) };
         }
@@ -116,18 +178,50 @@ impl Plot {
         round.into_iter().find(|candidate| *candidate >= max).unwrap_or(max)
     }
 
-    /// Summarizes the plot in one sentence.
-    fn describe(&self, lang: Lang) -> String {
+    /// Summarizes the plot, its losses, its latest gaps and the latest changes of the nodes.
+    fn describe(&self, lang: Lang, now: SimTime) -> Vec<String> {
+        const MAX_GAPS: usize = 3;
+        const MAX_NODE_COUNTS: usize = 6;
         let desired = self.desired.iter().map(|curve| curve.label.as_str());
         let rule = self.rule.iter().map(|(_, label)| label.as_str());
-        let now: Vec<&str> =
+        let labels: Vec<&str> =
             [self.actual.label.as_str()].into_iter().chain(desired).chain(rule).collect();
-        let peak = self.actual.peak_value();
-        let reached = self.actual.points.iter().find(|(_, value)| *value == Some(peak));
+        let mut sentences =
+            vec![self.describe_curve(lang, &self.title, &self.actual, &labels.join(", "))];
+        if let Some(lost) = &self.lost {
+            sentences.push(self.describe_curve(
+                lang,
+                ChartLabel::Lost.text(lang),
+                lost,
+                &lost.label,
+            ));
+        }
+
+        let gaps = self.metric_gaps(now);
+        for gap in &gaps[gaps.len().saturating_sub(MAX_GAPS)..] {
+            let (from, to) = (format_seconds(gap.from), format_seconds(gap.until));
+            let args = [("title", &self.title), ("from", &from), ("to", &to)];
+            sentences.push(ChartLabel::AltGap.fill(lang, &args));
+        }
+        if self.subject == PlotKind::Nodes {
+            let points = &self.actual.points;
+            let latest = points[points.len().saturating_sub(MAX_NODE_COUNTS)..].iter();
+            let counts = latest.filter_map(|(at, count)| {
+                Some(format!("{}: {}", format_seconds(*at), self.format_value(lang, (*count)?)))
+            });
+            let list = counts.collect::<Vec<_>>().join(", ");
+            sentences.push(ChartLabel::AltNodes.fill(lang, &[("list", list)]));
+        }
+        sentences
+    }
+
+    fn describe_curve(&self, lang: Lang, title: &str, curve: &StepCurve, label: &str) -> String {
+        let peak = curve.peak_value();
+        let reached = curve.points.iter().find(|(_, value)| *value == Some(peak));
         let args = [
-            ("title", self.title.clone()),
-            ("now", now.join(", ")),
-            ("peak", self.unit.format_value(lang, peak)),
+            ("title", title.to_owned()),
+            ("now", label.to_owned()),
+            ("peak", self.format_value(lang, peak)),
             ("at", format_seconds(reached.map_or(SimTime::ZERO, |(at, _)| *at))),
         ];
         if peak == 0 { ChartLabel::AltFlat } else { ChartLabel::AltPlot }.fill(lang, &args)
@@ -182,8 +276,8 @@ impl MetricsChart {
     /// Describes the chart as sentences, each with its target.
     pub(super) fn describe(&self, lang: Lang) -> Vec<(Option<&Target>, String)> {
         const MAX_SCALINGS: usize = 6;
-        let mut sentences: Vec<_> =
-            self.plots.iter().map(|plot| (None, plot.describe(lang))).collect();
+        let plots = self.plots.iter().flat_map(|plot| plot.describe(lang, self.now));
+        let mut sentences: Vec<_> = plots.map(|sentence| (None, sentence)).collect();
         for plot in self.plots.iter().filter(|plot| !plot.scalings.is_empty()) {
             let latest =
                 plot.scalings.iter().skip(plot.scalings.len().saturating_sub(MAX_SCALINGS));

@@ -46,6 +46,8 @@ pub struct EtcdMemberView {
     pub name: Str,
     /// The state of the member.
     pub standing: EtcdMemberState,
+    /// The word for the member's role, which every view uses.
+    pub role: &'static str,
     /// Whether the member is running but cannot reach a quorum.
     pub is_cut: bool,
     /// Whether the member still acts as the leader, although another one leads in a later term.

@@ -7,6 +7,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `raft_election_model` | elections by Raft and by Lease |
+//! | `raft_log_model` | the writes in the Raft logs, and the columns that fit a drawing |
 //! | `branch_comparison_model` | the outcomes of two branches |
 //! | `chart_model` | plots over time, and an autoscaler's formula |
 //! | `administrator_model` | the administrator in scenarios without Kubernetes |
@@ -28,6 +29,7 @@ mod layer_model;
 mod pod_model;
 mod process_model;
 mod raft_election_model;
+mod raft_log_model;
 mod route_model;
 pub mod text_description;
 mod zone_model;
@@ -46,7 +48,7 @@ pub use administrator_model::{AdministratorView, LastKnownMachineState};
 pub use branch_comparison_model::{
     AvailabilityGap, BranchComparison, BranchOutcome, WorkloadAvailability,
 };
-pub use chart_model::{AutoscalerChoice, MetricsChart, Plot, PlotKind, StepCurve};
+pub use chart_model::{AutoscalerChoice, MetricGap, MetricsChart, Plot, PlotKind, StepCurve};
 pub use control_plane_model::{
     ControlPlaneDegradation, ElectedComponent, EtcdMemberState, EtcdMemberView, WriteOutage,
 };
@@ -62,8 +64,10 @@ pub use pod_model::{
 pub use process_model::{ProcessView, StoredKey};
 pub use raft_election_model::{
     ArrowState, ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionRow,
-    ElectionTimer, VoteMark,
+    ElectionTimer, SlowLink, VoteMark,
 };
+pub use raft_log_model::{DrawnColumn, LoggedWrite};
+pub(crate) use raft_log_model::{elide, with_gaps};
 pub use route_model::ClientRoute;
 pub use zone_model::ZoneView;
 

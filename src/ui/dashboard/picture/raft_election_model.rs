@@ -6,9 +6,10 @@ use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::raft::{Index, Position, Term};
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::ui_texts::dashboard::views::election::ElectionStep;
+use crate::ui_texts::dashboard::views::election::{ElectionStep, SlowLinkText};
+use crate::ui_texts::{Key as _, Lang};
 
-use super::{EtcdMemberState, Headline};
+use super::{EtcdMemberState, Headline, LoggedWrite};
 
 /// The longest timeout that is shown as a tick count. If the election timeout is given as a range, Raft
 /// counts microseconds instead of ticks, and this limit hides that count.
@@ -25,6 +26,12 @@ pub struct ElectionPicture {
     pub majority: usize,
     /// The log index of each column. `None` stands for omitted entries.
     pub columns: Vec<Option<Index>>,
+    /// The indexes of `columns`, the most important first.
+    pub column_priority: Vec<Index>,
+    /// The writes of `etcdctl` in those columns, the most important first.
+    pub writes: Vec<LoggedWrite>,
+    /// The slow or lossy links between members.
+    pub slow_links: Vec<SlowLink>,
     /// The steps of the election, oldest first.
     pub rows: Vec<ElectionRow>,
     /// Whether the election is in progress or has just ended.
@@ -190,6 +197,31 @@ impl ElectionMember {
             .iter()
             .filter(|mark| matches!(mark, VoteMark::Granted | VoteMark::Saving))
             .count()
+    }
+}
+
+/// The links between members that have the same delay and loss.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SlowLink {
+    /// The indexes of the two members of each link, the lower one first.
+    pub pairs: Vec<[usize; 2]>,
+    /// Whether the links lose packets.
+    pub is_lossy: bool,
+    /// The names of the members: `etcd-1 ↔ 2,3`.
+    pub ends: String,
+    /// What the faults add: `300 ms delay, 20% loss`.
+    pub label: String,
+}
+
+impl SlowLink {
+    /// The text in a drawing.
+    pub fn caption(&self) -> String {
+        format!("{}: {}", self.ends, self.label)
+    }
+
+    pub(crate) fn sentence(&self, lang: Lang) -> String {
+        let key = if self.is_lossy { SlowLinkText::Lossy } else { SlowLinkText::Slow };
+        key.fill(lang, &[("ends", &self.ends), ("faults", &self.label)])
     }
 }
 

@@ -4,9 +4,10 @@ use crate::dashboard::page_model::Target;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
 use crate::picture::fault_label;
+use crate::raft::Position;
 use crate::ui_texts::dashboard::views::cluster_picture::{PictureAltText, PictureLabel};
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
-use crate::ui_texts::dashboard::views::election::ElectionText;
+use crate::ui_texts::dashboard::views::election::{ElectionText, LoggedWriteText};
 use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -56,11 +57,7 @@ fn describe_control_plane<'a>(
     out: &mut Vec<PictureSentence<'a>>,
 ) {
     for member in &cluster.etcd {
-        let state = match member.is_deposed {
-            true => PictureLabel::ThinksItLeads.text(lang),
-            false => member_state_label(member.standing, lang),
-        };
-        let text = format!("{}: {state}", member.name);
+        let text = format!("{}: {}", member.name, member.role);
         let text =
             if member.is_cut { format!("{text}; {}", PictureLabel::Cut.text(lang)) } else { text };
         out.push((Some(&member.target), text));
@@ -321,7 +318,7 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
     }
 }
 
-/// Lists the drawn entries of a member's log by term.
+/// Lists the drawn entries of a member's log by term, and then the writes of `etcdctl` in them.
 fn describe_entries(
     election: &ElectionPicture,
     member: &super::ElectionMember,
@@ -334,7 +331,26 @@ fn describe_entries(
         let args = [("term", run[0].1.to_string()), ("indexes", indexes.join(" "))];
         ElectionText::EntriesOfTerm.fill(lang, &args)
     });
-    terms.collect::<Vec<_>>().join("; ")
+    let writes = entries.iter().filter_map(|&(index, term)| {
+        let write = election.write_at(Position { index, term })?;
+        let is_committed = index <= member.commit;
+        let key =
+            if is_committed { LoggedWriteText::InEntry } else { LoggedWriteText::Uncommitted };
+        Some(key.fill(lang, &[("index", index.to_string()), ("write", write.text())]))
+    });
+    terms.chain(writes).collect::<Vec<_>>().join("; ")
+}
+
+/// Lists the writes that a member has just erased.
+fn describe_erased_writes(election: &ElectionPicture, lang: Lang) -> Vec<String> {
+    let Some(row) = election.erasure() else { return Vec::new() };
+    let name = election.seats.get(row.lane).map_or("", |member| member.name.as_str());
+    let describe = |entry: &Position| {
+        let (index, write) = (entry.index.to_string(), election.write_at(*entry)?.text());
+        let args = [("name", name), ("index", &index), ("write", &write)];
+        Some(LoggedWriteText::Erased.fill(lang, &args))
+    };
+    row.entries.iter().filter_map(describe).collect()
 }
 
 fn describe_election<'a>(
@@ -362,6 +378,9 @@ fn describe_election<'a>(
         parts.retain(|part| !part.is_empty());
         out.push((Some(&member.target), format!("{}: {}", member.name, parts.join("; "))));
     }
+    out.extend(describe_erased_writes(election, lang).into_iter().map(|text| (None, text)));
+    let links = election.slow_links.iter().map(|link| link.sentence(lang));
+    out.extend(links.filter(|text| *text != election.head.more).map(|text| (None, text)));
     for row in &election.rows {
         let at = number_format::format_timestamp(lang, row.at);
         out.push((None, format!("{at}: {}", row.sentence)));

@@ -4,7 +4,6 @@ use std::ops::RangeInclusive;
 
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, Page, Target, Text};
-use crate::dashboard::picture::text_description::member_state_label;
 use crate::dashboard::picture::{
     ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionRow,
     ElectionTimer, EtcdMemberState, Headline, Picture, VoteMark,
@@ -19,10 +18,11 @@ use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, Pictur
 use crate::ui_texts::dashboard::views::election::{ElectionPartText, ElectionStep, ElectionText};
 
 use super::elections::rows::{build_rows, index_of};
-use super::elections::{Election, lease, logs, waiting, writes};
+use super::elections::{Election, lease, logs, slow_links, waiting, writes};
 use super::headline;
 use super::map::{
-    current_leader, is_partitioned, last_step_sentence, member_role, voters_without_process,
+    current_leader, is_partitioned, last_step_sentence, member_role, role_label,
+    voters_without_process,
 };
 
 /// An upper bound on a message's transit time, except on slow links.
@@ -118,7 +118,7 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
     };
     let mut picture = ElectionPicture {
         majority: world.etcd_voters().majority(),
-        columns: logs::log_columns(cx, &rows),
+        slow_links: slow_links::slow_links(cx, &election.slots),
         rows,
         is_recent,
         is_takeover: election.is_takeover(),
@@ -127,6 +127,7 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         first: *visible_log_index_range(cx, LOG_ENTRIES).start(),
         ..ElectionPicture::default()
     };
+    logs::choose_columns(cx, &mut picture);
     for (index, (member, slot)) in members().enumerate() {
         let mut seat = build_member(cx, &picture, member, *slot);
         if seat.standing.is_down() && election.phase.old_leader == Some(index) {
@@ -166,15 +167,6 @@ fn build_member(
     let (node, lang) = (member.node(), cx.lang);
     let standing = member_role(cx, (slot, member), current_leader(cx));
     let led = standing != EtcdMemberState::Leader && node.role() == RaftRole::Leader;
-    let role = if standing.is_down() {
-        member_state_label(standing, lang)
-    } else if led {
-        PictureLabel::OldLeader.text(lang)
-    } else if node.role() == RaftRole::PreCandidate {
-        ElectionText::PreCandidate.text(lang)
-    } else {
-        member_state_label(standing, lang)
-    };
     let is_follower = standing == EtcdMemberState::Follower && !led;
     let timer = node.election_timeout().filter(|_| is_follower).map(|timeout| {
         let longest = timeout.max(node.config().election_tick.saturating_mul(2) - 1);
@@ -196,7 +188,7 @@ fn build_member(
     let note =
         vote.and_then(name_of).map(|name| PictureLabel::VotedFor.fill(lang, &[("name", name)]));
     ElectionMember {
-        role,
+        role: role_label(cx, slot, member),
         is_cut: is_partitioned(cx, slot),
         led,
         asks_first: node.role() == RaftRole::PreCandidate,
@@ -354,6 +346,9 @@ fn describe_leader(
     if leader.ballots.is_empty() || !picture.is_takeover {
         let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));
         let slow = join_names(cx, slow.map(|(_, member)| member));
+        if let Some(link) = picture.slow_links.first().filter(|_| slow.is_empty()) {
+            return (summary, link.sentence(lang));
+        }
         let key =
             if slow.is_empty() { PictureHeadline::LeadsMore } else { PictureHeadline::SlowMembers };
         return (summary, key.fill(lang, &[("names", slow)]));

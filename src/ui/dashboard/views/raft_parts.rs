@@ -112,6 +112,8 @@ impl RaftPart {
         picture.waiting = None;
         if self < RaftPart::Entries {
             picture.columns.clear();
+            picture.column_priority.clear();
+            picture.writes.clear();
         }
         picture.messages.clear();
         if picture.rows.is_empty() {

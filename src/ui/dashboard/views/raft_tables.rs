@@ -13,9 +13,8 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::raft as words;
 use crate::ui_texts::dashboard::views::raft::RaftViewText;
 
-use super::elections::handover::has_stopped_gracefully;
 use super::elections::{Election, group_of_page};
-use super::map::member_role;
+use super::map::{member_role, role_label};
 use super::raft_parts::RaftPart;
 use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};
 use super::{View, raft_election};
@@ -65,6 +64,7 @@ struct MemberSnapshot {
     state: ActorState,
     role: RaftRole,
     display_role: EtcdMemberState,
+    role_label: &'static str,
     term: Term,
     vote: Option<NodeId>,
     elapsed: u32,
@@ -114,6 +114,7 @@ fn member_snapshots(cx: &ViewContext<'_>) -> Vec<MemberSnapshot> {
             state: sim.state(slot),
             role: node.role(),
             display_role: member_role(cx, (slot, member), None),
+            role_label: role_label(cx, slot, member),
             term: node.term(),
             vote: node.vote(),
             elapsed: node.election_elapsed(),
@@ -227,39 +228,22 @@ fn status_text(
     member: &MemberSnapshot,
     leader: Option<&MemberSnapshot>,
 ) -> Text {
-    let (role, key) = match (member.state, member.role) {
-        _ if member.display_role == EtcdMemberState::Removed => {
-            (Role::Faint, RaftViewText::Removed)
+    let is_leader = leader.is_some_and(|leader| leader.id == member.id);
+    let style = match member.display_role {
+        EtcdMemberState::Removed => Role::Faint,
+        EtcdMemberState::Unstarted | EtcdMemberState::Dead | EtcdMemberState::Frozen => Role::Bad,
+        EtcdMemberState::Candidate => Role::Candidate,
+        _ if is_leader => Role::Leader,
+        _ if member.is_claiming_leadership() => Role::Warning,
+        EtcdMemberState::Leader | EtcdMemberState::Follower | EtcdMemberState::Learner => {
+            Role::Follower
         }
-        _ if member.display_role == EtcdMemberState::Unstarted => {
-            (Role::Bad, RaftViewText::Unstarted)
-        }
-        _ if member.display_role == EtcdMemberState::Learner => {
-            (Role::Follower, RaftViewText::Learner)
-        }
-        (ActorState::Crashed, _) if has_stopped_gracefully(cx.seen, member.slot) => {
-            (Role::Bad, RaftViewText::Stopped)
-        }
-        (ActorState::Crashed, _) => (Role::Bad, RaftViewText::Crashed),
-        (ActorState::Paused, RaftRole::Leader) => (Role::Bad, RaftViewText::PausedLeader),
-        (ActorState::Paused, RaftRole::Follower | RaftRole::PreCandidate | RaftRole::Candidate) => {
-            (Role::Bad, RaftViewText::Paused)
-        }
-        (ActorState::Running, RaftRole::Leader) => {
-            let is_leader = leader.is_some_and(|leader| leader.id == member.id);
-            if is_leader {
-                (Role::Leader, RaftViewText::Leader)
-            } else {
-                (Role::Warning, RaftViewText::OldLeader)
-            }
-        }
-        (ActorState::Running, RaftRole::Candidate) => (Role::Candidate, RaftViewText::Candidate),
-        (ActorState::Running, RaftRole::PreCandidate) => {
-            (Role::Candidate, RaftViewText::PreCandidate)
-        }
-        (ActorState::Running, RaftRole::Follower) => (Role::Follower, RaftViewText::Follower),
     };
-    Text::state(role, key.text(cx.lang), cx.ascii)
+    if member.display_role == EtcdMemberState::Frozen && member.is_claiming_leadership() {
+        let text = RaftViewText::PausedLeader.fill(cx.lang, &[("role", member.role_label)]);
+        return Text::state(style, text, cx.ascii);
+    }
+    Text::state(style, member.role_label, cx.ascii)
 }
 
 /// Formats the election timer, such as `██░░░░ 3/13 tik`. Small screens omit the unit. Leaders and stopped

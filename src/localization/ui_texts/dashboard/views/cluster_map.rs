@@ -59,8 +59,6 @@ crate::texts! {
         Crashed { tr: "çöktü", en: "crashed" },
         Paused { tr: "donduruldu", en: "frozen" },
         Leader { tr: "lider", en: "leader" },
-        Follower { tr: "takipçi", en: "follower" },
-        Candidate { tr: "aday", en: "candidate" },
         Standby { tr: "yedekte", en: "stands by" },
         Term { tr: "{role}, dönem {term}", en: "{role}, term {term}" },
         FirstOf { tr: "{count} düğümün {shown:possessive} (önce hazır olmayanlar); hepsi için :nodes", en: "{shown} of {count} nodes, those that are not ready first; :nodes has all" },

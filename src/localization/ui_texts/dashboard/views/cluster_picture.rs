@@ -12,7 +12,6 @@ crate::texts! {
         AllClients { tr: "tüm istemciler", en: "all clients" },
         ClientStopped { tr: "{node} durduğu için istek göndermiyor", en: "sends nothing: {node} is down" },
         Zone { tr: "{zone} bölgesi", en: "zone {zone}" },
-        ThinksItLeads { tr: "kendince lider", en: "thinks it leads" },
         Rate { tr: "{rate} istek/s", en: "{rate} request(s)/s" },
         Lost { tr: "{count} kayıp", en: "{count} lost" },
         Answered { tr: "yanıt", en: "served" },

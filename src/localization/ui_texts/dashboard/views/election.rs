@@ -37,7 +37,7 @@ crate::texts! {
         Unreplicated { tr: "yaz: {index}, {object}", en: "write {index}: {object}" },
         SavingEntry { tr: "hâlâ yazıyor", en: "still saving" },
         EntrySaved { tr: "diskte ({span})", en: "on disk ({span})" },
-        Erased { tr: "{index} silindi", en: "erases {index}" },
+        Erased { tr: "{object} silindi", en: "erases {object}" },
         Renews { tr: "son yenileme", en: "last renewal" },
         SeesRenewal { tr: "gördü; {duration} bekler", en: "sees it; counts {duration}" },
         Waits { tr: "okudu: {span} geçmiş", en: "reads at {span}: waits" },
@@ -169,6 +169,32 @@ crate::texts! {
         LeaseNames { tr: "Kiranın sahibi {name} görünüyor.", en: "The Lease names {name} as its holder." },
         LeaseFree { tr: "Kiranın sahibi yok.", en: "Nobody holds the Lease." },
         LeaseRule { tr: "Oylama yok: bir yedek süreyi kendisi tutar; süre dolunca ilk yazan kazanır.", en: "No vote: a standby counts on its own clock, and the first update wins." },
+    }
+}
+
+crate::texts! {
+    /// The condition of a transaction in a log entry, after its writes.
+    pub enum LoggedWriteText {
+        If { tr: "koşul: {conditions}", en: "if {conditions}" },
+        IfElse { tr: "koşul: {conditions}; tutmazsa {writes}", en: "if {conditions}; else {writes}" },
+        Unless { tr: "şu koşul tutmazsa: {conditions}", en: "unless {conditions}" },
+        InEntry { tr: "girdi {index}: {write}", en: "entry {index}: {write}" },
+        Uncommitted { tr: "girdi {index}, kesinleşmedi: {write}", en: "entry {index}, not committed: {write}" },
+        Erased { tr: "{name}, {index} numaralı girdiyi sildi: {write}", en: "{name} has erased entry {index}: {write}" },
+    }
+}
+
+crate::texts! {
+    /// A slow or lossy link between members.
+    pub enum SlowLinkText {
+        Delay { tr: "{span} gecikme", en: "{span} delay" },
+        Loss { tr: "%{percent} kayıp", en: "{percent}% loss" },
+        Duplicated { tr: "%{percent} yineleme", en: "{percent}% duplicated" },
+        Reordered { tr: "%{percent} sırasız", en: "{percent}% reordered" },
+        AllLinks { tr: "bütün bağlantılar", en: "all links" },
+        Slow { tr: "Ağ yavaş ({ends}): {faults}.", en: "The network is slow ({ends}): {faults}." },
+        Lossy { tr: "Ağ paket kaybediyor ({ends}): {faults}.", en: "The network loses packets ({ends}): {faults}." },
+        More { tr: "+{count} bağlantı", en: "+{count} link(s)" },
     }
 }
 

@@ -9,6 +9,7 @@ use crate::ui_texts::{Key as _, wrap_words};
 
 use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};
+use super::chart_strip::draw_strip;
 use super::headline_fit::leading_clauses;
 use super::view_frame::PictureBounds;
 
@@ -16,6 +17,8 @@ use super::view_frame::PictureBounds;
 const GUTTER: usize = 14;
 /// The minimum height of a plot, excluding its title.
 const MIN_PLOT_ROWS: usize = 2;
+/// The height of a plot that is drawn in the row of its title.
+const STRIP: usize = 0;
 const MAX_ROWS_PER_WEIGHT: usize = 4;
 /// The minimum height at which the chart includes blank separator rows and bookmark names.
 const TALL_LAYOUT_ROWS: usize = 27;
@@ -48,6 +51,12 @@ pub(super) fn draw_chart(
     let scales = chart.formula.is_some();
     for (index, (plot, rows)) in plots.into_iter().enumerate() {
         y += usize::from(is_tall && index > 0);
+        if rows == STRIP {
+            draw_strip(canvas, y, plot, scale);
+            canvas.draw_text(scale.cursor_column(), y, "│", Tint::Text);
+            y += 1;
+            continue;
+        }
         let end = chart_plot::draw_title(canvas, (scale.left, y), plot);
         if plot.subject == PlotKind::Pods {
             draw_new_pod_label(canvas, (end, y), chart);
@@ -59,6 +68,7 @@ pub(super) fn draw_chart(
             chart_plot::draw_scaling_events(canvas, y, plot, scale);
         }
         chart_plot::draw_plot(canvas, (y + marks, rows - marks), plot, scale);
+        chart_plot::draw_metric_gaps(canvas, y + rows - 1, (end + 2, y - 1), plot, scale);
         for row in y..y + rows {
             canvas.draw_text(scale.cursor_column(), row, "│", Tint::Text);
         }
@@ -113,21 +123,40 @@ fn plot_heights(chart: &MetricsChart, available_rows: usize, is_tall: bool) -> V
     // An autoscaler's plots should be shown together. For unrelated plots, it is more readable to show fewer
     // of them at a greater height.
     let min = MIN_PLOT_ROWS + usize::from(chart.formula.is_none());
-    let overhead = |count: usize| count + if is_tall { count.saturating_sub(1) } else { 0 };
-    let mut visible: Vec<(&Plot, usize)> = chart.plots.iter().map(|plot| (plot, min)).collect();
-    while overhead(visible.len()) + visible.len() * min > available_rows {
+    let height = |plots: &[(&Plot, usize)]| {
+        let separators = if is_tall { plots.len().saturating_sub(1) } else { 0 };
+        separators + plots.iter().map(|(_, rows)| 1 + rows).sum::<usize>()
+    };
+    let rows_of = |plot: &Plot| if plot.subject == PlotKind::Nodes { STRIP } else { min };
+    let mut visible: Vec<(&Plot, usize)> =
+        chart.plots.iter().map(|plot| (plot, rows_of(plot))).collect();
+    // Latency gets a title and an axis only if each of the main plots can still double its height.
+    let main_plots = chart.plots.iter().filter(|plot| !plot.subject.is_secondary()).count();
+    if height(&visible) + main_plots * min > available_rows {
+        let secondary = visible.iter_mut().filter(|(plot, _)| plot.subject.is_secondary());
+        secondary.for_each(|(_, rows)| *rows = STRIP);
+    }
+    if height(&visible) > available_rows && chart.formula.is_some() {
+        let load = visible.iter_mut().filter(|(plot, _)| plot.subject == PlotKind::Requests);
+        load.for_each(|(_, rows)| *rows = 1);
+    }
+    while height(&visible) > available_rows {
         let last = visible.iter().enumerate().max_by_key(|(_, (plot, _))| plot.rank);
         let Some((index, _)) = last else { break };
         visible.remove(index);
     }
+
     let weight = |plot: &Plot| match plot.subject {
         PlotKind::Usage => 4,
+        PlotKind::Requests if plot.lost.is_some() => 4,
         PlotKind::Pods if plot.rule.is_some() || !plot.scalings.is_empty() => 5,
         PlotKind::Requests | PlotKind::Losses | PlotKind::Pods => 3,
+        PlotKind::Latency | PlotKind::Nodes => 2,
     };
-    for _ in overhead(visible.len()) + visible.len() * min..available_rows {
-        let growing =
-            visible.iter_mut().filter(|(plot, rows)| *rows < weight(plot) * MAX_ROWS_PER_WEIGHT);
+    for _ in height(&visible)..available_rows {
+        let growing = visible
+            .iter_mut()
+            .filter(|(plot, rows)| *rows != STRIP && *rows < weight(plot) * MAX_ROWS_PER_WEIGHT);
         if let Some((_, rows)) = growing.min_by_key(|(plot, rows)| (*rows + 1) * 60 / weight(plot))
         {
             *rows += 1;

@@ -1,8 +1,10 @@
 //! Draws one plot as a filled area with its value axis and reference line, at a resolution of 1/8 row.
 
+use std::ops::RangeInclusive;
+
 use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Plot, PlotKind};
+use crate::dashboard::picture::{MetricGap, Plot, PlotKind};
 use crate::kernel::SimTime;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
@@ -11,6 +13,8 @@ use super::canvas::{PictureCanvas, Point};
 
 /// Pods that are wanted but not ready are grey, because orange marks a metric above its target.
 const UNREADY_TINT: Tint = Tint::Rest;
+/// Without colours, this fills the lost part of the load.
+const LOST_PATTERN: &str = "×";
 
 /// Maps times to screen columns.
 #[derive(Clone, Copy, Debug)]
@@ -49,8 +53,13 @@ impl TimeScale {
         self.left + self.column_index_at(self.now) + 1
     }
 
+    /// The indexes of the columns up to the current time.
+    pub(super) fn past_columns(self) -> RangeInclusive<usize> {
+        0..=self.column_index_at(self.now)
+    }
+
     /// The time range that a column covers. The last column covers only the current time.
-    fn time_range(self, column: usize) -> (SimTime, SimTime) {
+    pub(super) fn time_range(self, column: usize) -> (SimTime, SimTime) {
         let begin =
             |column: usize| mul_div(column as u64, self.columns as u64, self.end.as_nanos());
         if column >= self.column_index_at(self.now) {
@@ -101,7 +110,11 @@ pub(super) fn draw_title(canvas: &mut PictureCanvas<'_>, (x, y): Point, plot: &P
     let name = truncate(&plot.title, canvas.width() / 3);
     let mut x = canvas.draw_text(x, y, &name, Tint::Loud) + 2;
     let Some(desired) = &plot.desired else {
-        return canvas.draw_text(x, y, &plot.actual.label, Tint::Text);
+        x = canvas.draw_text(x, y, &plot.actual.label, Tint::Text);
+        let Some(lost) = &plot.lost else { return x };
+        let sign = if has_colours(canvas) { "■" } else { LOST_PATTERN };
+        x = canvas.draw_text(x + 2, y, sign, lost_tint(canvas));
+        return canvas.draw_text(x + 1, y, &lost.label, Tint::Lost);
     };
     x = canvas.draw_text(x, y, "■ ", tint_for_plot_kind(plot.subject));
     x = canvas.draw_text(x, y, &plot.actual.label, Tint::Text) + 2;
@@ -111,19 +124,29 @@ pub(super) fn draw_title(canvas: &mut PictureCanvas<'_>, (x, y): Point, plot: &P
     canvas.draw_text(x, y, &desired.label, Tint::Text)
 }
 
-const fn tint_for_plot_kind(subject: PlotKind) -> Tint {
+pub(super) const fn tint_for_plot_kind(subject: PlotKind) -> Tint {
     match subject {
         PlotKind::Requests => Tint::Quiet,
         PlotKind::Losses => Tint::Lost,
         PlotKind::Usage => Tint::Lit,
-        PlotKind::Pods => Tint::New,
+        PlotKind::Pods | PlotKind::Nodes => Tint::New,
+        PlotKind::Latency => Tint::Live,
     }
 }
 
-fn block_symbol(eighths: usize, ascii: bool) -> &'static str {
+pub(super) fn block_symbol(eighths: usize, ascii: bool) -> &'static str {
     const BLOCKS: [&str; 9] = [" ", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
     const ASCII_BLOCKS: [&str; 9] = [" ", ".", ".", ".", ":", ":", ":", "#", "#"];
     if ascii { ASCII_BLOCKS } else { BLOCKS }.get(eighths.min(8)).copied().unwrap_or(" ")
+}
+
+fn has_colours(canvas: &PictureCanvas<'_>) -> bool {
+    canvas.palette.is_some() && !canvas.ascii
+}
+
+/// Reverse video would make the pattern look like the bars around it.
+fn lost_tint(canvas: &PictureCanvas<'_>) -> Tint {
+    if canvas.palette.is_some() { Tint::Lost } else { Tint::Loud }
 }
 
 /// Without colours, a pattern distinguishes unready pods from ready ones.
@@ -193,7 +216,7 @@ pub(super) fn draw_plot(
     let scale = ValueScale::new(plot, rows);
     let bottom = (y + rows).saturating_sub(1);
     draw_value_axis(canvas, bottom, plot, (scale, time));
-    for column in 0..=time.column_index_at(time.now) {
+    for column in time.past_columns() {
         let (from, to) = time.time_range(column);
         let values = plot.actual.values_between(from, to);
         // Keep short usage peaks and short drops in pod count visible.
@@ -201,6 +224,68 @@ pub(super) fn draw_plot(
         let Some(value) = value else { continue };
         let desired = plot.desired.as_ref().and_then(|curve| curve.value_at(to)).unwrap_or(0);
         draw_bar(canvas, time.left + column, bottom, plot, scale, value, desired);
+        if let Some(lost) = plot.lost.as_ref().and_then(|lost| lost.values_between(from, to).max())
+        {
+            draw_lost_part(canvas, (time.left + column, bottom), scale, value, lost);
+        }
+    }
+}
+
+/// Draws the lost requests as the lower part of a bar of the load.
+fn draw_lost_part(
+    canvas: &mut PictureCanvas<'_>,
+    (x, bottom): Point,
+    scale: ValueScale,
+    load: u64,
+    lost: u64,
+) {
+    let (load, lost) = (scale.height_in_eighths(load), scale.height_in_eighths(lost));
+    for row in 0..lost.div_ceil(8) {
+        let symbol = block_symbol(lost - row * 8, false);
+        if !has_colours(canvas) {
+            // A pattern fills a whole cell, so it is rounded to the nearest row.
+            if row == 0 || lost - row * 8 >= 4 {
+                canvas.draw_text(x, bottom - row, LOST_PATTERN, lost_tint(canvas));
+            }
+        } else if load > lost.max(row * 8 + 4) {
+            // A cell has only two colours, so the load is rounded to the nearest row.
+            let background = tint_for_plot_kind(PlotKind::Requests);
+            canvas.draw_on_background(x, bottom - row, symbol, Tint::Lost, background);
+        } else {
+            canvas.draw_text(x, bottom - row, symbol, Tint::Lost);
+        }
+    }
+}
+
+/// Labels the gaps of a metric in the row `y`. One that is too narrow for its label gets question marks, which are
+/// explained at `legend`.
+pub(super) fn draw_metric_gaps(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    legend: Point,
+    plot: &Plot,
+    time: TimeScale,
+) {
+    let label = ChartLabel::NoMetrics.text(canvas.lang);
+    for MetricGap { from, until, is_initial } in plot.metric_gaps(time.now) {
+        let is_empty = |column: &usize| {
+            let (from, to) = time.time_range(*column);
+            plot.actual.values_between(from, to).next().is_none()
+        };
+        let columns = time.column_index_at(from)..=time.column_index_at(until);
+        let first = columns.clone().find(is_empty).unwrap_or(*columns.start());
+        let (x, width) = (time.left + first, columns.filter(is_empty).count().max(1));
+        if width >= display_width(label) {
+            canvas.draw_text(x, y, &"·".repeat(width), Tint::Quiet);
+            let padding = if width >= display_width(label) + 2 { " " } else { "" };
+            let text = format!("{padding}{label}{padding}");
+            canvas.draw_text(x + (width - display_width(&text)) / 2, y, &text, Tint::Text);
+        } else if !is_initial {
+            canvas.draw_text(x, y, &"?".repeat(width), Tint::Text);
+            let text = format!("? {label}");
+            let start = legend.0.min(canvas.width().saturating_sub(display_width(&text) + 1));
+            canvas.draw_text(start.saturating_sub(1), legend.1, &format!(" {text}"), Tint::Text);
+        }
     }
 }
 
@@ -218,8 +303,8 @@ fn draw_value_axis(
         let rule = plot.rule.as_ref().filter(|_| row == scale.target.unwrap_or(highest));
         let (label, tint) = match rule {
             Some((_, label)) if display_width(label) < axis => (label.clone(), Tint::Text),
-            Some((value, _)) => (plot.unit.format_value(canvas.lang, *value), Tint::Text),
-            None if row == highest => (plot.unit.format_value(canvas.lang, top), Tint::Quiet),
+            Some((value, _)) => (plot.format_value(canvas.lang, *value), Tint::Text),
+            None if row == highest => (plot.format_value(canvas.lang, top), Tint::Quiet),
             None if row == 0 => ("0".to_owned(), Tint::Quiet),
             None => (String::new(), Tint::Quiet),
         };
@@ -249,7 +334,7 @@ fn draw_bar(
     let height = scale.height_in_eighths(value).max(excess_from.map_or(0, |rows| rows * 8 + 1));
     let desired =
         if desired > value { scale.height_in_eighths(desired).max(height + 1) } else { 0 };
-    let has_colours = canvas.palette.is_some() && !canvas.ascii;
+    let has_colours = has_colours(canvas);
     for row in 0..scale.rows {
         let y = bottom - row;
         let [filled, desired_fill] =

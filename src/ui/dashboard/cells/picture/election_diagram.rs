@@ -7,7 +7,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ArrowState, ElectionMessage, ElectionPicture, ElectionRow};
 use crate::narration::number_format::format_timestamp;
 use crate::ui_texts::Key as _;
-use crate::ui_texts::dashboard::views::election::ElectionStep;
+use crate::ui_texts::dashboard::views::election::{ElectionStep, SlowLinkText};
 
 use super::canvas::{PictureCanvas, Point};
 use super::view_frame::PictureBounds;
@@ -16,6 +16,51 @@ use super::view_frame::PictureBounds;
 const TIME_END: usize = 8;
 /// The number of rows reserved for replication messages between elections.
 const MESSAGE_ROWS: usize = 2;
+/// The slow links get at most one of this many rows below the members.
+const ROWS_PER_LINK_ROW: usize = 5;
+
+/// Draws each kind of slow or lossy link as a line between its members' lanes. Returns the number of rows.
+pub(super) fn draw_slow_links(
+    canvas: &mut PictureCanvas<'_>,
+    frame: PictureBounds,
+    lanes: &[usize],
+    election: &ElectionPicture,
+) -> usize {
+    let max = frame.bottom.saturating_sub(frame.top).div_ceil(ROWS_PER_LINK_ROW);
+    let (shown, omitted) = election.slow_links.split_at(max.min(election.slow_links.len()));
+    for (y, link) in (frame.top..).zip(shown) {
+        let ends = link.pairs.iter().flatten().filter_map(|member| lanes.get(*member).copied());
+        let Some((left, right)) = ends.clone().min().zip(ends.clone().max()) else { continue };
+        for x in lanes {
+            canvas.draw_text(*x, y, "│", Tint::Rest);
+        }
+        let pattern = if link.is_lossy { "~~×" } else { "~" };
+        let line: String = pattern.chars().cycle().take(right - left).collect();
+        canvas.draw_text(left, y, &line, Tint::Wait);
+        for x in ends {
+            canvas.draw_text(x, y, "●", Tint::Wait);
+        }
+
+        // The two ends of one link are evident, if its label lies between them.
+        let is_evident = link.pairs.len() == 1 && display_width(&link.label) + 4 < right - left;
+        let mut text = if is_evident { link.label.clone() } else { link.caption() };
+        if y + 1 == frame.top + shown.len() && !omitted.is_empty() {
+            let count: usize = omitted.iter().map(|link| link.pairs.len()).sum();
+            let more = SlowLinkText::More.fill(canvas.lang, &[("count", count.to_string())]);
+            text = format!("{}; {more}", link.caption());
+        }
+        let text = format!(" {} ", truncate(&text, canvas.width().saturating_sub(2)));
+        let width = display_width(&text);
+        let centred = (left + right + 1).saturating_sub(width) / 2;
+        let x = match width + 2 < right - left {
+            true => centred,
+            false if right + 1 + width <= canvas.width() => right + 1,
+            false => left.checked_sub(width).unwrap_or(centred),
+        };
+        canvas.draw_text(x.min(canvas.width().saturating_sub(width)), y, &text, Tint::Wait);
+    }
+    shown.len()
+}
 
 /// Returns the number of rows that did not fit.
 pub(super) fn draw_diagram(

@@ -13,11 +13,11 @@
 //! | `api_server_connections` | heartbeats, network partitions and unschedulable pods |
 //! | `large_font` | a large font for lecture halls |
 //! | `machine_with_pods` `node_cpu_requests` | machines with their pods, by name or by resource requests |
-//! | `chart` `chart_plot` | chart layout and individual plots |
+//! | `chart` `chart_plot` `chart_strip` | chart layout; a plot; a plot in one row |
 //! | `moving_requests` `request_routes` | request animation and client routes |
 //! | `component_layout` `chain_layout` `layer_shapes` | the component, Service, configuration and volume layers, and their shapes |
 //! | `container_layout` | the containers of a pod |
-//! | `raft_election` `election_diagram` | an election's members and logs; its sequence diagram |
+//! | `raft_election` `election_diagram` `raft_logs` | an election's members; its sequence diagram; the logs |
 //! | `branch_timelines` `branch_result_numbers` | branch comparison timelines and result table |
 
 mod administrator_knowledge;
@@ -29,6 +29,7 @@ mod caption;
 mod chain_layout;
 mod chart;
 mod chart_plot;
+mod chart_strip;
 mod component_layout;
 mod container_layout;
 mod election_diagram;
@@ -41,6 +42,7 @@ mod medium_cluster_layout;
 mod moving_requests;
 mod node_cpu_requests;
 mod raft_election;
+mod raft_logs;
 mod reported_node_status;
 mod request_routes;
 mod small_cluster_layout;

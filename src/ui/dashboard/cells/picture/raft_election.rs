@@ -5,13 +5,13 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ElectionMember, ElectionPicture, ElectionTimer, EtcdMemberState, VoteMark,
 };
-use crate::raft::Index;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 
 use super::canvas::{PictureCanvas, Point};
-use super::election_diagram::{draw_diagram, mark_row};
+use super::election_diagram::{draw_diagram, draw_slow_links, mark_row};
+use super::raft_logs::draw_logs;
 use super::reported_node_status::member_icon;
 use super::view_frame::PictureBounds;
 
@@ -55,10 +55,11 @@ pub(super) fn draw_election(
         }
         draw_member(canvas, (left, frame.top), width, member, election);
     }
+    let lanes: Vec<usize> = lefts.map(|left| left + width / 2).collect();
     let top = frame.top + MEMBER_HEIGHT;
+    let top = top + draw_slow_links(canvas, PictureBounds { top, ..frame }, &lanes, election);
     let summary = Summary::new(election, frame.bottom.saturating_sub(top));
     let bottom = frame.bottom.saturating_sub(summary.height());
-    let lanes: Vec<usize> = lefts.map(|left| left + width / 2).collect();
     let omitted = draw_diagram(canvas, PictureBounds { top, bottom }, &lanes, election);
     summary.draw(canvas, bottom, election, omitted);
 }
@@ -101,6 +102,14 @@ impl<'e> Summary<'e> {
             }
         }
         let diagram_rows = if election.is_recent { MIN_ROWS_WITH_LEGEND } else { 0 };
+        if room < summary.height() + diagram_rows && has_current_write(election) {
+            // A value that is being written or erased matters more than the earlier steps.
+            let (logs, has_erased_row) = (log_rows(election, true), summary.has_erased_row);
+            let logs_only = Summary { logs, has_erased_row, ..Summary::default() };
+            if room >= logs_only.height() {
+                return logs_only;
+            }
+        }
         if room < summary.height() + diagram_rows { Summary::default() } else { summary }
     }
 
@@ -179,9 +188,14 @@ impl<'e> Summary<'e> {
     }
 }
 
-/// Whether the logs explain what happens in an election, or differ because a member is cut off.
+fn has_current_write(election: &ElectionPicture) -> bool {
+    election.writes.iter().any(|write| write.is_current)
+}
+
+/// Whether the logs explain what happens in an election, have a new value, or differ because a member is cut off.
 fn is_about_logs(election: &ElectionPicture) -> bool {
-    election.seats.iter().any(|member| member.is_cut)
+    has_current_write(election)
+        || election.seats.iter().any(|member| member.is_cut)
         || election.rows.iter().any(|row| LOG_STEPS.contains(&row.step))
 }
 
@@ -325,84 +339,4 @@ fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionM
         }
     }
     rows
-}
-
-/// Draws the entries that a member has just erased, struck out below those that replaced them. `cells` has the
-/// last column and the log index of each cell.
-fn draw_erased_entries(
-    canvas: &mut PictureCanvas<'_>,
-    y: usize,
-    election: &ElectionPicture,
-    cells: impl Iterator<Item = (usize, Index)>,
-) {
-    let Some(row) = election.erasure() else { return };
-    let mut right = canvas.draw_text(2, y, ElectionText::ErasedRow.text(canvas.lang), Tint::Lost);
-    for (end, term) in cells.filter_map(|(end, index)| Some((end, row.term_at(index)?))) {
-        // The dashes strike the entry out in terminals that cannot cross out text.
-        let text = format!("─{term}─");
-        canvas.draw_right_aligned(end, y, &text, Tint::Lost);
-        canvas.strike_out((end + 1 - display_width(&text), y), display_width(&text) - 2);
-        right = end;
-    }
-    if let Some(member) = election.seats.get(row.lane) {
-        let text = ElectionText::ErasedBy.fill(canvas.lang, &[("name", member.name.as_str())]);
-        canvas.draw_text(right + 2, y, &text, Tint::Quiet);
-    }
-}
-
-/// Draws the indexes, and below them the term of each member's entries. Returns the column after the indexes.
-fn draw_logs(
-    canvas: &mut PictureCanvas<'_>,
-    y: usize,
-    election: &ElectionPicture,
-    rows: &[(String, &ElectionMember)],
-) -> usize {
-    let digits = |number: Option<&u64>| number.map_or(1, |number| number.to_string().len());
-    let terms = election.seats.iter().flat_map(|member| member.column_terms.iter().flatten());
-    let cell = digits(election.columns.iter().flatten().max()).max(digits(terms.max()) + 2) + 1;
-    let left = rows.iter().map(|(label, _)| display_width(label)).max().unwrap_or(0).max(7) + 4;
-    let skipped = election.columns.len().saturating_sub(canvas.width().saturating_sub(left) / cell);
-    let columns =
-        || (left + cell - 1..).step_by(cell).zip(election.columns.iter().enumerate().skip(skipped));
-    canvas.draw_text(2, y, PictureLabel::Log.text(canvas.lang), Tint::Quiet);
-    for (end, (_, index)) in columns() {
-        let is_marked = index.is_some_and(|index| election.is_marked(index));
-        if is_marked {
-            let height = rows.len() + 1 + usize::from(election.erasure().is_some());
-            canvas.fill_background((end + 1 - cell, y), (cell - 1, height), Tint::Band);
-        }
-        let text = index.map_or("… ".to_owned(), |index| index.to_string());
-        canvas.draw_right_aligned(end, y, &text, if is_marked { Tint::Loud } else { Tint::Quiet });
-    }
-    let right = left + cell * columns().count();
-    for (y, (label, member)) in (y + 1..).zip(rows) {
-        let tint = if member.standing.is_down() { Tint::Quiet } else { Tint::Text };
-        canvas.draw_text(2, y, label, tint);
-        for (end, (column, index)) in columns() {
-            let (text, tint) = match (*index, member.column_terms.get(column).copied().flatten()) {
-                (Some(index), _) if election.is_unsaved(member, index) => {
-                    ("◐ ".to_owned(), Tint::Wait)
-                }
-                (Some(index), Some(term)) if index <= member.commit => (format!("{term} "), tint),
-                (_, Some(term)) => (format!("({term})"), Tint::Wait),
-                (Some(index), None) if index > member.last => ("· ".to_owned(), Tint::Quiet),
-                (_, None) => ("… ".to_owned(), Tint::Quiet),
-            };
-            canvas.draw_right_aligned(end, y, &text, tint);
-        }
-        let committed =
-            columns().filter(|(_, (_, index))| index.is_some_and(|index| index <= member.commit));
-        canvas.draw_text(committed.last().map_or(left - 1, |(end, _)| end), y, "┃", Tint::Live);
-        let room = canvas.width().saturating_sub(right + 1);
-        let unsaved = format!("◐ {}", ElectionText::Unsaved.text(canvas.lang));
-        let note =
-            if election.is_unsaved(member, member.last) { &unsaved } else { &member.log_note };
-        let short = note.rsplit(", ").next().unwrap_or_default();
-        if let Some(note) = [note, short].into_iter().find(|note| display_width(note) < room) {
-            canvas.draw_text(right + 1, y, note, Tint::Quiet);
-        }
-    }
-    let cells = columns().filter_map(|(end, (_, index))| Some((end, (*index)?)));
-    draw_erased_entries(canvas, y + rows.len() + 1, election, cells);
-    right
 }

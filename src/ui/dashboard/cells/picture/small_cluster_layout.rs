@@ -265,27 +265,20 @@ fn draw_etcd_members(
     let mut x = screen_width.saturating_sub((width + 4) * count - 4) / 2;
     for member in members {
         let (mark, tint) = member_icon(member.standing);
-        let (key, edge) = match member.standing {
-            EtcdMemberState::Leader => (PictureLabel::Leader, Tint::Rest),
-            EtcdMemberState::Follower => (PictureLabel::Follower, Tint::Rest),
-            EtcdMemberState::Learner => (PictureLabel::Learner, Tint::Rest),
-            EtcdMemberState::Unstarted => (PictureLabel::Unstarted, Tint::Lost),
-            EtcdMemberState::Removed => (PictureLabel::Removed, Tint::Quiet),
-            EtcdMemberState::Candidate => (PictureLabel::Candidate, Tint::Wait),
-            EtcdMemberState::Dead => (PictureLabel::Dead, Tint::Lost),
-            EtcdMemberState::Frozen => (PictureLabel::Frozen, Tint::Wait),
-        };
-        let role = match PictureLabel::ThinksItLeads.text(canvas.lang) {
-            _ if !member.is_deposed => key.text(canvas.lang).to_owned(),
-            text if display_width(text) + 5 <= width => text.to_owned(),
-            _ => format!("{}?", key.text(canvas.lang)),
+        let edge = match member.standing {
+            EtcdMemberState::Leader | EtcdMemberState::Follower | EtcdMemberState::Learner => {
+                Tint::Rest
+            }
+            EtcdMemberState::Unstarted | EtcdMemberState::Dead => Tint::Lost,
+            EtcdMemberState::Removed => Tint::Quiet,
+            EtcdMemberState::Candidate | EtcdMemberState::Frozen => Tint::Wait,
         };
         let tint = if member.is_deposed { Tint::Wait } else { tint };
         let edge = if member.is_cut { Tint::Wait } else { edge };
         let broken = member.standing.is_down() || member.is_cut;
         canvas.draw_border((x, y), (width, 3), edge, broken);
         canvas.draw_text(x + 2, y, &format!(" {} ", member.name), Tint::Text);
-        canvas.draw_text(x + 2, y + 1, &format!("{mark} {role}"), tint);
+        canvas.draw_text(x + 2, y + 1, &format!("{mark} {}", member.role), tint);
         canvas.add_selectable_region((x + 3, y), (member.name.chars().count(), 1), &member.target);
         if member.is_cut {
             canvas.draw_barrier((x, y + 2), width, "✂", PictureLabel::Cut.text(canvas.lang));

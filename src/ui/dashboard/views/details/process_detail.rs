@@ -13,6 +13,7 @@ use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
 use crate::ui_texts::dashboard::views::election::HandoverText;
 use crate::wire::Note;
 
+use crate::views::map::{current_leader, role_label};
 use crate::views::shared_helpers::{fact_summary, is_process_running, process_name};
 
 /// The maximum number of recent facts on a process page.
@@ -46,6 +47,9 @@ pub(crate) fn process_cell(cx: &ViewContext<'_>, slot: Slot) -> MachineBoxCell {
 /// The display style and label for the state of a process.
 pub(crate) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String) {
     let tr = |key: ClusterMapText| key.text(cx.lang).to_owned();
+    if let Some(ActorRole::Etcd(number)) = cx.seen.directory.role(slot) {
+        return etcd_status(cx, slot, number);
+    }
     match cx.run.sim().state(slot) {
         ActorState::Crashed if has_stopped_gracefully(cx.seen, slot) => {
             return (Role::Bad, HandoverText::StoppedLabel.text(cx.lang).to_owned());
@@ -59,7 +63,6 @@ pub(crate) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
         world.leader(group, |slot| is_process_running(cx, slot)) == Some(slot)
     };
     match cx.seen.directory.role(slot) {
-        Some(ActorRole::Etcd(number)) => etcd_status(cx, number),
         Some(ActorRole::Scheduler(_)) if is_leader(ElectionGroup::Scheduler) => {
             (Role::Leader, tr(ClusterMapText::Leader))
         }
@@ -71,6 +74,7 @@ pub(crate) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
         }
         Some(
             ActorRole::Kubectl
+            | ActorRole::Etcd(_)
             | ActorRole::Balancer
             | ActorRole::Metrics
             | ActorRole::ApiServer(_)
@@ -86,19 +90,22 @@ pub(crate) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
     }
 }
 
-fn etcd_status(cx: &ViewContext<'_>, number: u32) -> (Role, String) {
+fn etcd_status(cx: &ViewContext<'_>, slot: Slot, number: u32) -> (Role, String) {
     let member = usize::try_from(number).ok();
     let Some(member) = member.and_then(|number| cx.run.sim().world().etcd_member(number)) else {
         return (Role::Unknown, String::new());
     };
-    let (role, key) = match member.node().role() {
-        RaftRole::Leader => (Role::Leader, ClusterMapText::Leader),
-        RaftRole::Candidate | RaftRole::PreCandidate => {
-            (Role::Candidate, ClusterMapText::Candidate)
-        }
-        RaftRole::Follower => (Role::Follower, ClusterMapText::Follower),
+    let label = role_label(cx, slot, member).to_owned();
+    if !is_process_running(cx, slot) {
+        return (Role::Bad, label);
+    }
+    let role = match member.node().role() {
+        RaftRole::Leader if current_leader(cx) == Some(slot) => Role::Leader,
+        RaftRole::Leader => Role::Warning,
+        RaftRole::Candidate | RaftRole::PreCandidate => Role::Candidate,
+        RaftRole::Follower => Role::Follower,
     };
-    let args = [("role", key.text(cx.lang).to_owned()), ("term", member.node().term().to_string())];
+    let args = [("role", label), ("term", member.node().term().to_string())];
     (role, ClusterMapText::Term.fill(cx.lang, &args))
 }
 

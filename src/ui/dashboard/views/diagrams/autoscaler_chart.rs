@@ -1,4 +1,5 @@
-//! The chart of one autoscaler: the load, its metrics against their targets, the pods, and its formula.
+//! The chart of one autoscaler: the load and its losses, its metrics against their targets, the pods, and its
+//! formula. Latency and nodes join them when they change.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, Pod, Resource as _};
 use crate::cluster::ElectionGroup;
@@ -17,6 +18,7 @@ use crate::ui_texts::autoscaling::{FormulaText, ScalingDecisionText};
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
 use super::time_series::{SAMPLES, empty_chart, new_plot, pod_plots};
+use super::workload_plots::{WorkloadRequests, node_plot};
 use crate::views::map;
 use crate::views::shared_helpers::display_key;
 
@@ -24,6 +26,11 @@ const MAX_AUTOSCALERS: usize = 50;
 /// The `maxReplicas` line is omitted if it exceeds the peak pod count by this factor, since it would flatten
 /// the plot.
 const HEADROOM: u64 = 4;
+/// The ranks of the plots that give way to the pods and the deciding metric.
+const LOAD_RANK: usize = 1;
+const NODES_RANK: usize = 2;
+const LATENCY_RANK: usize = 3;
+const OTHER_METRICS_RANK: usize = 4;
 
 /// Charts the selected autoscaler, or else the first. `None` if there are no autoscalers.
 pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChart> {
@@ -34,14 +41,15 @@ pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
     let history = decision_history(cx.run, scaler);
     let latest = history.last();
     let mut chart = empty_chart(cx);
-    let load = ClientLoad::for_workload(cx.run, (kind, &key));
-    chart.plots.extend(load.map(|load| build_load_plot(cx, &load, chart.end)));
+    if let Some(load) = ClientLoad::for_workload(cx.run, (kind, &key)) {
+        chart.plots = build_request_plots(cx, &load, chart.end);
+    }
     let readings = latest.into_iter().flat_map(|decision| &decision.readings);
     for (index, reading) in readings.enumerate() {
         let decides = latest
             .and_then(ScalingDecision::deciding_metric)
             .map_or(index == 0, |deciding| deciding == reading);
-        let rank = if decides { 0 } else { 2 + index };
+        let rank = if decides { 0 } else { OTHER_METRICS_RANK + index };
         chart.plots.push(Plot { rank, ..usage_plot(cx, reading, &history) });
     }
     for mut pods in pod_plots(cx, &[(kind, key.clone())]) {
@@ -55,6 +63,7 @@ pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         pods.scalings = history.iter().filter(|decision| decision.rescaled).map(change).collect();
         chart.plots.push(pods);
     }
+    chart.plots.extend(node_plot(cx).map(|plot| Plot { rank: NODES_RANK, ..plot }));
     let pending = || ScalingFormula {
         terms: Vec::new(),
         outcome: ScalingDecisionText::NotYet.text(lang).to_owned(),
@@ -106,7 +115,8 @@ fn is_selected(cx: &ViewContext<'_>, scaler: &HorizontalPodAutoscaler) -> bool {
     *selected == Kind::HorizontalPodAutoscaler && *name == scaler.key()
 }
 
-fn build_load_plot(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Plot {
+/// The load with its losses, and the latency if it has changed.
+fn build_request_plots(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Vec<Plot> {
     let (lang, now) = (cx.lang, cx.run.now());
     let step = Span::nanos((end.as_nanos() / SAMPLES).max(1));
     let moments = (0..=SAMPLES).map(|index| SimTime::ZERO + step.saturating_mul(index));
@@ -114,10 +124,14 @@ fn build_load_plot(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Plo
     let points = moments.map(|at| (at, Some(load.total_rate(at)))).collect();
     let label = ChartLabel::Rate
         .fill(lang, &[("rate", ValueUnit::Rate.format_value(lang, load.total_rate(now)))]);
-    Plot {
-        rank: 1,
+    let requests = WorkloadRequests::new(cx, load, end);
+    let mut plots = vec![Plot {
+        rank: LOAD_RANK,
+        lost: requests.lost_curve(cx),
         ..new_plot(PlotKind::Requests, ChartLabel::Load.text(lang), StepCurve { label, points })
-    }
+    }];
+    plots.extend(requests.latency_plot(cx).map(|plot| Plot { rank: LATENCY_RANK, ..plot }));
+    plots
 }
 
 fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingDecision]) -> Plot {
@@ -182,7 +196,14 @@ fn summarize_plots(cx: &ViewContext<'_>, key: &ObjectKey, plots: &[Plot]) -> Opt
             lang,
             &[("ready", format_value(&plot.actual)), ("wanted", format_value(desired))],
         )),
-        (PlotKind::Pods | PlotKind::Usage | PlotKind::Losses, _) => None,
+        (
+            PlotKind::Pods
+            | PlotKind::Usage
+            | PlotKind::Losses
+            | PlotKind::Latency
+            | PlotKind::Nodes,
+            _,
+        ) => None,
     };
     let clauses: Vec<String> = plots.iter().filter_map(clause).collect();
     (!clauses.is_empty()).then(|| format!("{}: {}.", display_key(key), clauses.join("; ")))

@@ -35,12 +35,14 @@ pub(crate) fn empty_chart(cx: &ViewContext<'_>) -> MetricsChart {
 }
 
 pub(crate) fn new_plot(subject: PlotKind, title: &str, actual: StepCurve) -> Plot {
+    let is_rate = matches!(subject, PlotKind::Requests | PlotKind::Losses);
     Plot {
         subject,
         title: title.to_owned(),
-        unit: if subject == PlotKind::Pods { ValueUnit::Count } else { ValueUnit::Rate },
+        unit: if is_rate { ValueUnit::Rate } else { ValueUnit::Count },
         actual,
         desired: None,
+        lost: None,
         rule: None,
         scalings: Vec::new(),
         rank: 0,
@@ -95,6 +97,11 @@ pub(crate) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     chart
 }
 
+/// The number of seconds that one point of a request curve averages.
+pub(super) fn bucket_secs(end: SimTime) -> u64 {
+    (end.as_secs() / AVERAGING_BUCKETS).max(1)
+}
+
 /// Requests per second, counting only completed seconds.
 fn request_rate_curve(
     cx: &ViewContext<'_>,
@@ -105,7 +112,7 @@ fn request_rate_curve(
     let seconds =
         cx.seen.request_rate.seconds().map(count).chain(std::iter::repeat(0)).take(elapsed);
     let seconds: Vec<u32> = seconds.collect();
-    let width = (end.as_secs() / AVERAGING_BUCKETS).max(1);
+    let width = bucket_secs(end);
     let chunk = usize::try_from(width).unwrap_or(1);
     let mean = |counts: &[u32]| {
         let sum: u64 = counts.iter().copied().map(u64::from).sum();

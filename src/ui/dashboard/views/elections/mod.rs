@@ -8,15 +8,19 @@
 //! | `writes` | the rows that follow a write |
 //! | `emphasis` | which rows are marked, and which are kept on a small screen |
 //! | `logs` | the aligned Raft logs |
+//! | `logged_writes` | the keys and values of `etcdctl` in them |
+//! | `slow_links` | the slow or lossy links between members |
 //! | `lease` | the picture of an election by Lease |
 //! | `waiting` | the requests and pods that wait for a leader |
 
 mod emphasis;
 pub(super) mod handover;
 pub(super) mod lease;
+mod logged_writes;
 pub(super) mod logs;
 mod row_texts;
 pub(super) mod rows;
+pub(super) mod slow_links;
 pub(super) mod waiting;
 pub(super) mod writes;
 
@@ -86,7 +90,8 @@ impl<'a> Election<'a> {
         Election { group, phase, events: log[phase.first..].to_vec(), slots }
     }
 
-    /// The election that the Raft view shows: etcd's, unless a Lease was lost or won after etcd's last step.
+    /// The election that the Raft view shows: etcd's, unless a Lease was lost or won after etcd's last step and
+    /// after the last write of `etcdctl`.
     pub(crate) fn shown(seen: &'a Observation) -> Self {
         let raft = Election::latest(seen, ElectionGroup::Etcd);
         // A machine crash can stop an etcd follower and a Lease holder at the same instant.
@@ -95,14 +100,27 @@ impl<'a> Election<'a> {
                 last.at < at || last.at == at && matches!(last.kind, Kind::StateChanged { .. })
             })
         };
+        let value_shown_until = raft.value_shown_until(seen);
         let changed = |lease: &Election<'_>| lease.phase.ended.unwrap_or(lease.phase.opened);
         let leases = [ElectionGroup::Controllers, ElectionGroup::Scheduler].into_iter();
         leases
             .map(|group| Election::latest(seen, group))
             .filter(|lease| lease.is_takeover() && is_later(changed(lease)))
+            .filter(|lease| Some(changed(lease)) > value_shown_until)
             .max_by_key(changed)
             .filter(|_| raft.phase.ended.is_some())
             .unwrap_or(raft)
+    }
+
+    /// The time of the last write of `etcdctl` or, if one was erased, the time until which the logs show that. The
+    /// partition that loses a value also lets Leases expire, and their elections must not hide the erasure.
+    fn value_shown_until(&self, seen: &Observation) -> Option<SimTime> {
+        let erases_value = |event: &&&ElectionEvent| {
+            let Kind::Erased { entries } = &event.kind else { return false };
+            seen.elections.etcdctl_writes().any(|write| entries.contains(&write.entry))
+        };
+        let erased = self.events.iter().rfind(erases_value).map(|event| event.at + RECENT);
+        erased.max(seen.elections.etcdctl_writes().next_back().map(|write| write.at))
     }
 
     /// Whether the election replaces a lost leader in a group with several members.

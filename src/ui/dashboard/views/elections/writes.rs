@@ -1,7 +1,7 @@
 //! The rows of the sequence diagram that follow a write: to the disks, to its commit, or to its erasure.
 
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{ArrowState, ElectionRow};
+use crate::dashboard::picture::{ArrowState, ElectionRow, LoggedWrite};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::raft_election::has_slow_disk;
 use crate::kernel::{SimTime, StableSort as _};
@@ -11,11 +11,14 @@ use crate::raft::{Index, Position};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::election::{ElectionStep as Step, ElectionText};
 
+use super::logged_writes::write_among;
 use super::rows::RowBuilder;
 use super::{Election, RECENT};
 
 /// The longest name of an object in a label.
 const MAX_NAME_CHARS: usize = 12;
+/// The longest key and value in a label.
+const MAX_WRITE_CHARS: usize = 16;
 
 /// The write that the diagram shows instead of an election that ended long ago.
 pub(in crate::dashboard::views) fn shown_write<'s>(
@@ -47,6 +50,10 @@ pub(in crate::dashboard::views) fn describe_write(
     key.fill(cx.lang, &args)
 }
 
+fn short_text(write: &LoggedWrite) -> String {
+    write.fit(|text| text.chars().count() <= MAX_WRITE_CHARS)
+}
+
 impl RowBuilder<'_, '_> {
     /// Adds the leader's request to append an entry.
     pub(super) fn add_write(
@@ -56,8 +63,13 @@ impl RowBuilder<'_, '_> {
         entry: Position,
         key: &str,
     ) -> &mut ElectionRow {
-        let name: String =
-            key.rsplit('/').next().unwrap_or(key).chars().take(MAX_NAME_CHARS).collect();
+        let (name, key) = match write_among(self.cx, &[entry]) {
+            Some(write) => (short_text(&write), write.text()),
+            None => {
+                let name = key.rsplit('/').next().unwrap_or(key);
+                (name.chars().take(MAX_NAME_CHARS).collect(), key.to_owned())
+            }
+        };
         let draft = self.push((at, leader), step, None);
         draft.with("index", entry.index).with("object", name).with("key", key);
         draft.row.entries = vec![entry];
@@ -83,10 +95,15 @@ impl RowBuilder<'_, '_> {
             }
         }
         let is_recent = self.cx.run.now().since(event.at) <= RECENT;
+        let indexes = match first == last {
+            true => first.index.to_string(),
+            false => format!("{}–{}", first.index, last.index),
+        };
+        let write = write_among(self.cx, entries).as_ref().map(short_text);
         let draft = self.push((event.at, event.member), Step::Erased, None);
-        match first == last {
-            true => draft.with("index", first.index),
-            false => draft.with("index", format!("{}–{}", first.index, last.index)),
+        match write {
+            Some(write) => draft.with("index", format!("{indexes}, {write}")).with("object", write),
+            None => draft.with("index", &indexes).with("object", &indexes),
         };
         draft.row.entries = if is_recent { entries.to_vec() } else { Vec::new() };
     }

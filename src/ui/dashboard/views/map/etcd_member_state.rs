@@ -3,12 +3,17 @@
 use crate::api::Str;
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
+use crate::dashboard::picture::text_description::member_state_label;
 use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::elections::handover::has_stopped_gracefully;
 use crate::dashboard::views::shared_helpers::is_process_running;
 use crate::dashboard::views::why::component_target;
 use crate::kernel::{ActorState, Slot};
 use crate::raft::Role as RaftRole;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::election::{ElectionText, HandoverText};
 use crate::wire::etcd::member_number;
 
 /// The actual state of each etcd member.
@@ -24,6 +29,7 @@ pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView>
             target: Target::Process(slot),
             name: directory.name(slot),
             standing,
+            role: role_label(cx, slot, member),
             is_deposed: standing == EtcdMemberState::Leader && leader != Some(slot),
             votes: standing == EtcdMemberState::Unstarted || voters.started.contains(&slot),
             is_cut: is_partitioned(cx, slot),
@@ -34,6 +40,7 @@ pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView>
         target: component_target("etcd"),
         name,
         standing: EtcdMemberState::Unstarted,
+        role: member_state_label(EtcdMemberState::Unstarted, cx.lang),
         is_deposed: false,
         votes: true,
         is_cut: false,
@@ -68,6 +75,24 @@ pub(in crate::dashboard::views) fn voters_without_process(cx: &ViewContext<'_>) 
         .filter(|number| *number > processes)
         .map(|number| format!("etcd-{number}").into())
         .collect()
+}
+
+/// The word for a member's role on the map, in the Raft view and in their tables.
+pub(in crate::dashboard::views) fn role_label(
+    cx: &ViewContext<'_>,
+    slot: Slot,
+    member: &crate::etcd::Member,
+) -> &'static str {
+    match (member_role(cx, (slot, member), current_leader(cx)), member.node().role()) {
+        (EtcdMemberState::Dead, _) if has_stopped_gracefully(cx.seen, slot) => {
+            HandoverText::StoppedLabel.text(cx.lang)
+        }
+        (EtcdMemberState::Follower, RaftRole::Leader) => PictureLabel::OldLeader.text(cx.lang),
+        (EtcdMemberState::Candidate, RaftRole::PreCandidate) => {
+            ElectionText::PreCandidate.text(cx.lang)
+        }
+        (state, _) => member_state_label(state, cx.lang),
+    }
 }
 
 /// The role to display for a member. If several members claim leadership, only `leader` is shown as the

@@ -60,7 +60,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 pub(super) use captions::describe_recent_losses;
 pub(super) use etcd_member_state::{
-    current_leader, is_partitioned, member_role, voters_without_process,
+    current_leader, is_partitioned, member_role, role_label, voters_without_process,
 };
 pub(crate) use headline_subject::target_for_headline;
 pub(crate) use layers::scenario_subject::infer_topic;
