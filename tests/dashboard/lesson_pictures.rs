@@ -46,6 +46,7 @@ impl Pictures {
             run: &run,
             seen,
             known: seen,
+            stops: &[],
             lang: Lang::En,
             ascii: false,
             tier: SizeTier::Normal,

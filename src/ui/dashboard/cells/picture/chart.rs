@@ -4,6 +4,7 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula};
 use crate::dashboard::screen_model::TimelineStrip;
+use crate::narration::story::stops::LabelKind;
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
 use crate::ui_texts::{Key as _, wrap_words};
 
@@ -211,7 +212,9 @@ fn draw_bookmarks(
     scale: TimeScale,
 ) {
     let mut free = 0;
-    for mark in strip.marks.iter().filter(|mark| mark.at <= scale.now) {
+    // The chart itself shows the outcomes.
+    let marks = strip.marks.iter().filter(|mark| mark.kind != LabelKind::Outcome);
+    for mark in marks.filter(|mark| mark.at <= scale.now) {
         let x = scale.screen_column(mark.at).max(scale.left);
         if x < scale.cursor_column() {
             canvas.draw_text(x, y, "◆", Tint::Text);
