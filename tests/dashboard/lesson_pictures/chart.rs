@@ -73,7 +73,7 @@ fn chart_shows_losses_latency_and_nodes_beside_the_autoscaler() {
         pictures.screen
     );
     pictures.assert_described("Lost: ");
-    pictures.assert_described("Latency: mean ");
+    pictures.assert_described("Latency: no request is answered; the peak was 1.5 s");
     pictures.assert_described("The number of ready nodes: 0 s: 3, ");
 }
 
