@@ -65,7 +65,8 @@ fn election_unfolds_into_timer_request_votes_and_result() {
 #[test]
 fn member_that_cannot_win_has_stops_for_its_first_attempt_only() {
     let steps = r#"(at: "20s", do: crash(etcd(1))), (at: "20s", do: partition([etcd(2)], [etcd(3)])), (at: "9m", do: heal())"#;
-    let stops = all_stops(load_plan(&format!(r#"(until: "10m", {ETCD}, steps: [{steps}])"#)));
+    let stops =
+        all_stops(load_plan(&format!(r#"(title: "t", until: "10m", {ETCD}, steps: [{steps}])"#)));
     let text = transcript(&stops);
     let outage: Vec<&Stop> =
         stops.iter().filter(|stop| stop.at < SimTime::from_secs(540)).collect();
@@ -95,7 +96,7 @@ fn no_stop_tells_what_has_not_happened_yet() {
     let traffic =
         format!(r#"traffic: [(name: "c", service: "frontend", start: "30s", rate: {rate})]"#);
     let stops = all_stops(load_plan(&format!(
-        r#"(until: "2m", apply: ["scenarios/manifests/shop/frontend.yaml"], {traffic})"#
+        r#"(title: "t", until: "2m", apply: ["scenarios/manifests/shop/frontend.yaml"], {traffic})"#
     )));
     let load: Vec<String> =
         stops.iter().map(Stop::sentence).filter(|text| text.contains("load")).collect();
@@ -135,9 +136,11 @@ fn gist(text: &str) -> String {
 #[test]
 fn every_line_of_the_story_has_a_stop() {
     /// The lines on a period, and what the stop at its beginning says instead.
-    const UNFOLDED: [(&str, &str); 7] = [
+    const UNFOLDED: [(&str, &str); 9] = [
         ("requests to service", "are being lost"),
         ("request to service", "are being lost"),
+        ("answers every request again", "are no longer lost"),
+        ("still loses", "are being lost"),
         (" grows ", "scales up"),
         (" shrinks ", "scales down"),
         ("the load rises", "the load"),
@@ -215,7 +218,7 @@ fn command_of_a_slide_opens_its_stop() {
 #[test]
 fn question_is_shown_before_its_answer_and_in_the_ordinary_dashboard() {
     let text = format!(
-        r#"(until: "1m", {ETCD}, steps: [(at: "20s", do: etcdctl("put a 1")), (at: "22s", do: etcdctl("get a")), (at: "24s", do: etcdctl("get a --rev=99999"))],
+        r#"(title: "t", until: "1m", {ETCD}, steps: [(at: "20s", do: etcdctl("put a 1")), (at: "22s", do: etcdctl("get a")), (at: "24s", do: etcdctl("get a --rev=99999"))],
             bookmarks: [(name: "ask", at: "22s", note: "Which value comes back?")])"#
     );
     let stops = all_stops(load_plan(&text));
@@ -226,7 +229,7 @@ fn question_is_shown_before_its_answer_and_in_the_ordinary_dashboard() {
 
     let mut app = open_text(&text, English::options());
     keys(&mut app, "g 22 enter");
-    assert!(screen_text(&mut app).contains("▌ Which value comes back?"));
+    assert!(screen_text(&mut app).contains("▌ ask: Which value comes back?"));
     keys(&mut app, "g 30 enter");
     let labels: Vec<String> = sentences(&app.screen())
         .into_iter()

@@ -144,11 +144,11 @@ type Script = (&'static str, &'static [(u64, &'static str)], u64, &'static str, 
 
 #[rustfmt::skip]
 const SCRIPTS: [Script; 5] = [
-    ("leader-election", &[(40, "do crash(etcd(1))"), (41, "do crash(etcd(2))")], 42, "etcd lost its quorum: 1 of 3", "etcd has lost its majority"),
+    ("leader-election", &[(40, "do crash(etcd(1))"), (41, "do crash(etcd(2))")], 42, "etcd accepts no writes: only 1 of 3", "etcd has lost its majority"),
     ("leader-election", &[(40, "do stop_member(target: etcd(1))")], 42, "", "etcd-1 stopped gracefully."),
-    ("node-failure", &[(46, "do drain(\"n2\")")], 47, "the drain of n2 evicted a pod of", "The drain of n2 evicted a pod of"),
+    ("node-failure", &[(46, "do drain(\"n2\")")], 47, "kubectl drain n2", "The drain of n2 evicted a pod of"),
     ("node-failure", &[(100, "do recover(runtime(\"n2\"))")], 101, "because the machine is off", "n2 is dead"),
-    ("node-failure", &[(50, "do load_change(\"orders\", constant(5))")], 51, "the load changed: client orders", ""),
+    ("node-failure", &[(50, "do load_change(\"orders\", constant(5))")], 51, "the load rises (requests/s): orders 2 → 5", ""),
 ];
 
 #[test]

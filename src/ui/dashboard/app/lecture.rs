@@ -312,9 +312,17 @@ impl App {
             return Vec::new();
         };
 
-        let shows_steps = self.projected_stop().is_some();
-        let notes = stop.notes.iter().filter(|note| stop.at == now || note.at == now);
-        let notes = notes.filter(|note| note.is_of_bookmark || shows_steps);
-        notes.map(|note| note.text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+        let is_projected = self.projected_stop().is_some();
+        let mut texts = Vec::new();
+        for note in stop.notes.iter().filter(|note| stop.at == now || note.at == now) {
+            let text = note.text.split_whitespace().collect::<Vec<_>>().join(" ");
+            if is_projected {
+                texts.push(text);
+            } else if let Some(name) = &note.bookmark {
+                // The note covers the timeline's labels, and with them the bookmark's name.
+                texts.push(format!("{name}: {text}"));
+            }
+        }
+        texts
     }
 }

@@ -126,8 +126,7 @@ fn line_item(placed: &PlacedLine, options: StopOptions<'_>) -> Option<Item> {
         label.name = on_one_line(note);
     }
     if !options.hides_answers {
-        let notes =
-            note.map(|text| StopNote { at: placed.line.since, text, is_of_bookmark: false });
+        let notes = note.map(|text| StopNote { at: placed.line.since, text, bookmark: None });
         return Some(Item { is_pinned: notes.is_some(), notes: Vec::from_iter(notes), placed });
     }
 
@@ -175,7 +174,10 @@ fn bookmark_item(mark: &TimeMarker, plan: &Plan, options: StopOptions<'_>) -> It
         in_exercise: Disclosure::MainClause,
     };
     let has_note = !mark.note.trim().is_empty() && !options.hides_answers;
-    let note =
-        has_note.then(|| StopNote { at: mark.at, text: mark.note.clone(), is_of_bookmark: true });
+    let note = has_note.then(|| StopNote {
+        at: mark.at,
+        text: mark.note.clone(),
+        bookmark: Some(on_one_line(&mark.name)),
+    });
     Item { placed, notes: Vec::from_iter(note), is_pinned: !has_condition }
 }

@@ -112,8 +112,8 @@ pub enum StopView {
 pub struct StopNote {
     pub at: SimTime,
     pub text: String,
-    /// Whether the note is a bookmark's, and not a step's.
-    pub is_of_bookmark: bool,
+    /// The name of the note's bookmark. A step's note has none.
+    pub bookmark: Option<String>,
 }
 
 /// A name on the timeline.

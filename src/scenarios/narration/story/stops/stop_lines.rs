@@ -13,7 +13,7 @@ use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::recorded_command::CommandTool;
-use crate::wire::{ClusterPart, Election, FaultEffect, FaultSubject, Note};
+use crate::wire::{ClusterPart, Election, FaultEffect, FaultKind, FaultSubject, Note};
 
 use super::super::entries::{eviction_message, select_waits};
 use super::super::story_line::{StoryLine, Withdrawal, list_names};
@@ -167,6 +167,9 @@ impl LineBuilder {
         lang: Lang,
     ) -> Option<StopLabel> {
         let at = line.from;
+        if let Some(Note::Fault { kind: FaultKind::NoTarget, .. }) = source.note() {
+            return None;
+        }
         if line.is_step {
             let is_action = source.step.is_none() && self.action_times.contains(&at);
             let kind = if is_action { LabelKind::Action } else { LabelKind::Step };
