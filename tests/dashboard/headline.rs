@@ -253,7 +253,8 @@ fn lost_requests_are_explained_by_their_own_service_and_are_past_after_the_repai
         explanation.diagnosis.iter().any(|finding| finding.text.contains("9000")),
         "{explanation:?}"
     );
-    assert_eq!(explanation.chain[0].fact, loss);
+    // No fault or command led to the loss, so the diagnosis is the whole answer.
+    assert!(explanation.chain.is_empty(), "{explanation:?}");
 
     keys(&mut app, "g 64s enter");
     let text = picture_headline(&mut app);

@@ -245,10 +245,8 @@ fn chain_does_not_end_at_a_step_that_the_replay_cleared() {
     assert!(!format!("{:?}", app.screen().headline).contains("cordon"), "{text}");
     keys(&mut app, "w");
     let text = text_when_idle(&mut app);
-    let (_, chain) = text.split_once("What led to it").expect(&text);
-    let (chain, _) = chain.split_once("Events about this object").expect(&text);
-    let last = chain.lines().last().expect(&text);
-    assert!(last.contains("set resources") && !chain.contains("cordon"), "{text}");
+    let (answer, _) = text.split_once("Events about this object").expect(&text);
+    assert!(answer.contains("set resources") && !answer.contains("What led to it"), "{text}");
 }
 
 #[test]

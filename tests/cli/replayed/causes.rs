@@ -21,8 +21,7 @@ fn harmless_steps_before_and_after_the_fault_are_not_blamed_and_end_no_chain() {
         assert_eq!(scenario.blamed(args), [40], "{args:?}");
     }
     let explanation = scenario.json(&["explain", "deployment/web"]);
-    let root = items(&explanation["because"]).last().unwrap();
-    assert!(root["text"].as_str().unwrap().contains(TOO_LARGE), "{explanation}");
+    assert!(items(&explanation["because"]).is_empty(), "{explanation}");
 }
 
 #[test]

@@ -93,7 +93,7 @@ fn press_why(intervened: &mut Intervened, awaits_replays: bool) -> Vec<Block> {
     }
     let panel = app.screen().panels.into_iter().find(|panel| panel.focus == Focus::Why);
     keys(app, "esc");
-    panel.map(|panel| panel.page.blocks).unwrap_or_default()
+    panel.map(|panel| panel.page.blocks.clone()).unwrap_or_default()
 }
 
 fn subjects(run: &Run) -> Vec<Subject> {

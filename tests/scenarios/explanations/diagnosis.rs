@@ -161,14 +161,20 @@ fn a_stuck_rollout_names_the_new_pod_and_the_strategy() {
         ["rollout", "9 CPU", "maxUnavailable"].iter().all(|word| text.contains(word)),
         "{text}"
     );
-    assert!(chain(&explanation).contains("kubectl set resources"));
+    // No recorded cause links the edit to the lack of room, so only a replay names it.
+    assert_eq!(chain(&explanation), "");
+    assert_eq!(super::episodes::told_steps(&run, "deployment/web").causes, [40]);
 }
 
 #[test]
 fn a_restart_is_caused_by_the_exit_and_not_by_the_binding() {
     let web = deployment("image: nginx, command: [sh, -c, 'sleep 50; exit 4']", "");
     let run = run_until(&scenario_of(&[&web], ""), &[], 80);
-    let explanation = explain_named(&run, "pod/web", Lang::En);
+    let facts = &run.seen().expect("an observed run").facts;
+    let pods = run.seen().expect("an observed run").model.all(Kind::Pod);
+    let pod = pods.map(|pod| pod.key()).find(|key| key.name.starts_with("web")).expect("a pod");
+    let restart = facts.newest(Kind::Pod, &pod).expect("a restart");
+    let explanation = explain(&run, &Subject::Fact(restart), Lang::En);
     let causes = explanation.chain.iter().filter(|link| link.relation == Relation::Because);
     let causes: Vec<&str> = causes.map(|link| link.text.as_str()).collect();
     assert!(causes.iter().any(|text| text.contains("exited with code 4")), "{causes:?}");

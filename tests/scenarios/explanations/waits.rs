@@ -90,7 +90,7 @@ fn setting_cases() -> Vec<Case> {
         Case::new(WaitKind::ImagePull, built_in("node-failure"), "pod/database", 55),
         Case::new(WaitKind::ElectionTimeout, built_in("leader-election"), "etcd", 65),
         Case::new(WaitKind::Lease, built_in("leader-election"), "scheduler", 138),
-        Case::new(WaitKind::RestartBackOff, crashing, "pod/web", 90),
+        Case::new(WaitKind::RestartBackOff, crashing, "", 90),
         Case::new(WaitKind::StabilizationWindow, built_in("scale-up"), "deployment/frontend", 1500),
         Case::new(WaitKind::LoadBalancer, built_in("service-types"), "service/bulut", 45),
     ]

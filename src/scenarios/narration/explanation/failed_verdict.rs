@@ -17,6 +17,7 @@ use crate::verdict::{describe_cause, failures_to_diagnose};
 use crate::wire::Note;
 
 use super::explainer::Explainer;
+use super::wait_limits::MAX_UNEXPLAINED_DELAY;
 use super::{Explanation, Finding, FindingLevel, Subject, explain, flatten};
 
 /// The maximum number of subjects to explain. A verdict may have thousands of reasons, which usually share a
@@ -62,6 +63,7 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
         .all(|reason| matches!(reason.cause, VerdictCause::Past(..)));
     // Replaying a large cluster would take too long, so a large run is explained at its end instead.
     let replay = (at < run.now() && !run.is_large()).then(|| run.replay_until(at)).flatten();
+    let complete = run;
     let run = replay.as_ref().unwrap_or(run);
     let explainer = Explainer::new(run, lang)?;
     let explain_with_start = |subject: &Subject| {
@@ -90,29 +92,42 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
         // What else is wrong in the cluster may have nothing to do with the expectation.
         first.diagnosis.insert(if has_own_problem { first.diagnosis.len() } else { 0 }, autoscaler);
     }
-    begin_with_writers(&mut first.diagnosis, run, report, lang);
+    begin_with_writers(&mut first.diagnosis, run, complete, report, lang);
     first.remarks.clear();
     (!first.diagnosis.is_empty()).then_some(first)
 }
 
-/// Begins a diagnosis with the last writers of the values that fail expectations at the present time.
+/// Begins a diagnosis with the last writers of the values that fail expectations at the present time of `run`.
+/// `complete` is the same run at its end.
 pub(super) fn begin_with_writers(
     diagnosis: &mut Vec<Finding>,
     run: &Run,
+    complete: &Run,
     report: &RunReport,
     lang: Lang,
 ) {
-    let Some(explainer) = Explainer::new(run, lang) else { return };
-    let present = failed_expectations(run, report).filter(|failed| failed.at == run.now());
-    let writers = present.filter_map(|failed| explainer.last_writer(&failed.part, failed.object));
-    let mut writers: Vec<Finding> = writers.take(MAX_SUBJECTS).collect();
-    // The finding that an autoscaler keeps the size already names it, with its present calculation.
-    let is_named = |writer: &Finding| {
-        matches!(writer.object, Some((Kind::HorizontalPodAutoscaler, _)))
-            && flatten(diagnosis.iter()).iter().any(|(_, other)| other.object == writer.object)
+    let Some((explainer, complete)) = Explainer::new(run, lang).zip(Explainer::new(complete, lang))
+    else {
+        return;
     };
-    writers.retain(|writer| !is_named(writer));
-    diagnosis.splice(0..0, writers);
+    let present = failed_expectations(run, report).filter(|failed| failed.at == run.now());
+    let writers = present.filter_map(|one| explainer.last_writer(&one.part, one.object, &complete));
+    let writers: Vec<Finding> = writers.take(MAX_SUBJECTS).collect();
+
+    for writer in writers.into_iter().rev() {
+        if matches!(writer.object, Some((Kind::HorizontalPodAutoscaler, _))) {
+            let is_same = |other: &Finding| other.object == writer.object;
+            let written_at = writer.cause.map_or(run.now(), |write| explainer.time_of(write));
+            if run.now().since(written_at) <= MAX_UNEXPLAINED_DELAY {
+                // The autoscaler's status may still be that of its previous sync.
+                diagnosis.retain(|other| !is_same(other));
+            } else if flatten(diagnosis.iter()).iter().any(|(_, other)| is_same(other)) {
+                // Its present calculation, or what blocks it, says more than an old decision.
+                continue;
+            }
+        }
+        diagnosis.insert(0, writer);
+    }
 }
 
 /// The autoscalers that keep the workloads of failed expectations at their present size.

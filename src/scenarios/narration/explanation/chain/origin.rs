@@ -37,7 +37,7 @@ impl Explainer<'_> {
             && installed.is_some_and(|change| self.is_diagnosed(change.kind, &change.key, findings))
     }
 
-    fn is_recovery(&self, id: FactId) -> bool {
+    pub(super) fn is_recovery(&self, id: FactId) -> bool {
         let Some(Note::Fault { kind, effect, .. }) = self.note(id) else { return false };
         matches!(effect, FaultEffect::Mends | FaultEffect::Heals)
             || *kind == FaultKind::RenewCertificates

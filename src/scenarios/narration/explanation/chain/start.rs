@@ -65,11 +65,12 @@ impl Explainer<'_> {
         let cause = problem.chain_start();
         let is_outage = problem.condition.is_outage();
         // An election that has replaced a failed process tells more than that failure alone.
-        let election = self.group_of_subject(subject).and_then(|group| self.latest_election(group));
-        let election = election.filter(|election| {
-            let root = self.root_step(*election);
-            !is_outage && root.is_some() && findings.iter().any(|one| one.chain_start() == root)
-        });
+        if let Some(group) = self.group_of_subject(subject).filter(|_| !is_outage)
+            && let Some(chain) = self.chain_of_replacement(group, findings)
+            && chain.first().map(|link| link.fact) > cause
+        {
+            return chain;
+        }
         // Work that nothing blocks, such as a pod's start, continues the object's latest change.
         let is_progress = cause.is_none()
             && !is_outage
@@ -78,10 +79,30 @@ impl Explainer<'_> {
         let progress = is_progress.then(|| self.latest_fact(subject)).flatten();
         let recorded = problem.recorded_causes().and_then(|causes| causes.into_iter().max());
 
-        let starts = [election.filter(|id| Some(*id) > cause), cause, progress, recorded];
+        let starts = [cause, progress, recorded];
         let mut chains =
             starts.into_iter().flatten().map(|start| self.chain_of_episode(start, Some(problem)));
         chains.find(|chain| self.leads_to_origin(chain, findings)).unwrap_or_default()
+    }
+
+    /// The chain of a group's latest election, if it leads back to the cause of one of these findings.
+    fn chain_of_replacement(
+        &self,
+        group: ElectionGroup,
+        findings: &[Finding],
+    ) -> Option<Vec<Link>> {
+        let won = self.latest_election(group, self.end())?;
+        let mut chain = self.chain(won, false);
+        let root = chain.last_mut().filter(|link| link.is_fact && link.relation.is_causal())?;
+        // A recovery only made the election possible. The failure of the previous leader made it necessary.
+        if self.is_recovery(root.fact) {
+            let previous = self.latest_election(group, won)?;
+            let fault = self.process_fault(&[self.fact(previous)?.actor], won)?;
+            let link = self.chain(fault, false).into_iter().next()?;
+            *root = Link { relation: root.relation, depth: root.depth, ..link };
+        }
+        let origin = Some(root.fact);
+        findings.iter().any(|finding| finding.chain_start() == origin).then_some(chain)
     }
 
     /// The cause of a remark, or else the subject's latest change.
@@ -89,7 +110,7 @@ impl Explainer<'_> {
         let cause = flatten(remarks).into_iter().find_map(|(_, remark)| remark.cause);
         if let Some(group) = self.group_of_subject(subject) {
             let first = flatten(remarks.first()).into_iter().find_map(|(_, remark)| remark.cause);
-            return first.max(self.latest_election(group));
+            return first.max(self.latest_election(group, self.end()));
         } else if *subject == Subject::Cluster {
             return None;
         }
@@ -106,9 +127,9 @@ impl Explainer<'_> {
         }
     }
 
-    fn latest_election(&self, group: ElectionGroup) -> Option<FactId> {
+    fn latest_election(&self, group: ElectionGroup, before: FactId) -> Option<FactId> {
         let members = self.members(group);
-        let found = self.facts(self.end()).find(|(_, fact)| {
+        let found = self.facts(before).find(|(_, fact)| {
             let is_win = matches!(
                 fact.what,
                 FactKind::Noted(
@@ -136,7 +157,7 @@ impl Explainer<'_> {
                         .flatten(),
                 )
             }
-            Subject::Group(group) => self.latest_election(*group),
+            Subject::Group(group) => self.latest_election(*group, self.end()),
             Subject::Process(slot) => self.latest_process_fact(*slot),
             Subject::Client(client) => self.last_loss(client).map(|(id, _)| id),
             Subject::Fact(id) => self.fact(*id).map(|_| *id),

@@ -98,7 +98,7 @@ impl Explainer<'_> {
         let (mut explanation, last_step) =
             explained.filter(|(explanation, _)| explanation.at < self.now).unwrap_or_else(|| {
                 let mut diagnosis = autoscalers_behind(self.run, &report, self.lang);
-                begin_with_writers(&mut diagnosis, self.run, &report, self.lang);
+                begin_with_writers(&mut diagnosis, self.run, self.run, &report, self.lang);
                 (Explanation { at: failure.at, diagnosis, ..Explanation::default() }, None)
             });
         let unmet = self.problem(
