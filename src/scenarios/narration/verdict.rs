@@ -80,8 +80,7 @@ pub fn located_reason_lines(
             || !in_full && matches!(cause, VerdictCause::Caveat(_));
         if !in_full && let VerdictCause::Command(CommandFailure::Answer(errors)) = cause {
             let refused = |detail: String| {
-                let detail = run.hide_passwords(detail);
-                (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
+                (reason.status, command_errors::failure_sentence(errors, &detail, run, lang))
             };
             lines.extend(command_errors::list_errors(errors, run, lang).into_iter().map(refused));
         } else if let VerdictCause::Untested(untested) = cause {
@@ -150,6 +149,14 @@ fn cause_text(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -
                 )
         }
         VerdictCause::Property(broken) => describe_broken_property(broken, lang),
+        VerdictCause::Command(failed @ CommandFailure::Answer(errors)) => {
+            command_errors::failure_sentence(
+                errors,
+                &describe_failure(failed, run, lang),
+                run,
+                lang,
+            )
+        }
         VerdictCause::Command(failed) => {
             VerdictText::Refused.fill(lang, &[("why", describe_failure(failed, run, lang))])
         }

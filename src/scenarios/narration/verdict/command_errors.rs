@@ -6,9 +6,11 @@ use crate::kernel::OrderedSet;
 use crate::observe::FactKind;
 use crate::runner::Run;
 use crate::shorten_messages::truncate_lines;
-use crate::simulation_texts::verdict::VerdictStatusText;
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
+use crate::wire::recorded_command::RecordedCommand;
 
 use super::fold_repeats::fold_errors;
 
@@ -19,16 +21,33 @@ fn facts(run: &Run) -> impl Iterator<Item = &FactKind> {
     run.seen().into_iter().flat_map(|seen| seen.facts.iter()).map(|(_, fact)| &fact.what)
 }
 
-/// Splits the joined lines of a command's output into its errors. A command that applies files has one for
-/// each refused object. Any other has one, however many lines it prints.
-pub(super) fn list_errors(joined: &str, run: &Run, lang: Lang) -> Vec<String> {
-    let single = facts(run).find_map(|fact| {
+/// The command without manifests whose output has these joined lines, and that output.
+fn find_command<'r>(joined: &str, run: &'r Run) -> Option<(&'r RecordedCommand, &'r str)> {
+    facts(run).find_map(|fact| {
         let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(output)) }) = fact else {
             return None;
         };
-        let error = output.lines().find_map(|line| line.strip_prefix("error: "));
-        (!command.has_manifests && output.lines().collect::<Vec<_>>().join("; ") == joined)
-            .then_some(error.unwrap_or(joined))
+        let is_same =
+            !command.has_manifests && output.lines().collect::<Vec<_>>().join("; ") == joined;
+        is_same.then_some((command.as_ref(), output.as_str()))
+    })
+}
+
+/// Tells one error of the command whose output is `joined`, and names that command. The errors of a command that
+/// applies files name their objects instead.
+pub(super) fn failure_sentence(joined: &str, error: &str, run: &Run, lang: Lang) -> String {
+    run.hide_passwords(match find_command(joined, run) {
+        Some((command, _)) => NarrationMessage::CommandFailed
+            .fill(lang, &[("command", command.shown().as_str()), ("error", error)]),
+        None => VerdictText::Refused.fill(lang, &[("why", error)]),
+    })
+}
+
+/// Splits the joined lines of a command's output into its errors. A command that applies files has one for
+/// each refused object. Any other has one, however many lines it prints.
+pub(super) fn list_errors(joined: &str, run: &Run, lang: Lang) -> Vec<String> {
+    let single = find_command(joined, run).map(|(_, output)| {
+        output.lines().find_map(|line| line.strip_prefix("error: ")).unwrap_or(joined)
     });
     let is_success = |line: &&str| {
         let result = line.rsplit_once("\" ").or(line.split_once(' '));
