@@ -67,6 +67,7 @@ fn no_slide_shows_the_value_of_a_secret() {
         (at: "22s", do: kubectl("create secret generic db --from-literal=pin=never-stored")),
         (at: "24s", do: etcdctl("get /registry/secrets/default/db")),
         (at: "26s", do: etcdctl("put copy swordfish"), note: "It was swordfish"),
+        (at: "27s", do: etcdctl("put /registry/secrets/default/x in-etcd")),
         (at: "28s", do: kubectl("delete secret new"))"#;
     let cluster = r#"cluster: (control_planes: 3, etcd: 3, nodes: [(name: "n", count: 2)])"#;
     let dir = dir_with_file(
@@ -75,7 +76,8 @@ fn no_slide_shows_the_value_of_a_secret() {
         &scenario(&format!("until: \"40s\", {cluster}, steps: [{steps}]")),
     );
     let (html, _) = slides(&dir, &[]);
-    for value in ["swordf", "c3dvcmRmaXNo", "hunter22", "never-stored"] {
+    assert!(html.contains("already exists"));
+    for value in ["swordf", "c3dvcmRmaXNo", "hunter22", "never-stored", "in-etcd"] {
         assert!(!html.contains(value), "{value}");
     }
     assert!(

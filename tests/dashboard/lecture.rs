@@ -206,13 +206,57 @@ fn arrows_move_by_one_stop_and_each_stop_has_another_screen() {
 
 #[test]
 fn command_of_a_slide_opens_its_stop() {
-    let stops = all_stops(load_builtin_plan("leader-election"));
-    for index in 2..6 {
-        let mut app = open("leader-election", English::options());
-        app.go(&moment_argument(&stops, index)).expect("a time");
-        wait_for_seek(&mut app);
-        assert_eq!(projector(app).screen().headline.says, stops[index].sentence());
+    // The last stop is too far for the seek to finish before the projector is turned on.
+    for (name, indexes) in [("leader-election", 2..6), ("node-failure", 9..10)] {
+        let stops = all_stops(load_builtin_plan(name));
+        for index in indexes {
+            let mut app = open(name, English::options());
+            app.go(&moment_argument(&stops, index)).expect("a time");
+            assert_eq!(projector(app).screen().headline.says, stops[index].sentence());
+        }
     }
+}
+
+#[test]
+fn second_outage_has_a_stop_but_the_repetitions_of_a_fault_have_none() {
+    let with_steps = |steps: &str| {
+        transcript(&all_stops(load_plan(&format!(
+            r#"(title: "t", until: "150s", apply: ["scenarios/manifests/shop/frontend.yaml"], steps: [{steps}],
+                traffic: [(name: "c", service: "frontend", start: "25s", rate: constant(10))])"#
+        ))))
+    };
+    let scale = |at: u64, replicas: u64| {
+        format!(r#"(at: "{at}s", do: scale("deployment/frontend", {replicas})),"#)
+    };
+    let text = with_steps(&[scale(30, 0), scale(45, 2), scale(90, 0)].concat());
+    assert_eq!(
+        (text.matches("are being lost").count(), text.matches("no longer lost").count()),
+        (2, 1),
+        "{text}"
+    );
+
+    let text = with_steps(r#"(at: "30s", do: container_crash("deployment/frontend", times: 3))"#);
+    assert_eq!(text.matches("a container crashes").count(), 1, "{text}");
+}
+
+#[test]
+fn answer_joins_only_its_own_command() {
+    let steps = r#"(at: "10s", do: etcdctl("move-leader 3")), (at: "20s", do: partition([etcd(1)], [etcd(2), etcd(3)])),
+        (at: "21s", do: etcdctl("put color red --endpoints=etcd-1")), (at: "25950ms", do: etcdctl("put color green --endpoints=etcd-3"))"#;
+    let stops =
+        all_stops(load_plan(&format!(r#"(title: "t", until: "30s", {ETCD}, steps: [{steps}])"#)));
+    let failure = stops
+        .iter()
+        .find(|stop| stop.sentence().contains("the command failed"))
+        .expect("a failure");
+    assert!(
+        failure.sentence().contains("color red") && !failure.sentence().contains("green"),
+        "{}",
+        transcript(&stops)
+    );
+    let winner =
+        stops.iter().find(|stop| stop.lines[0].kind == StopKind::Result).expect("a transfer");
+    assert!(matches!(winner.subject, prova_narration::explanation::Subject::Process(_)));
 }
 
 #[test]

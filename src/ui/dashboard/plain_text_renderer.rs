@@ -126,7 +126,9 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     // Most pictures and diagrams already include their headline.
     let is_missing = |sentence: &String| {
         let mut page_lines = lines[headline_position..].iter();
-        !sentence.is_empty() && !page_lines.any(|line| line.text.contains(sentence))
+        // The map's log may have a stop's sentence too, but the lecture must begin with it.
+        let is_caption = screen.caption.as_ref().is_some_and(|caption| caption.number.is_some());
+        !sentence.is_empty() && (is_caption || !page_lines.any(|line| line.text.contains(sentence)))
     };
     let headline = [&screen.headline.says, &screen.headline.more];
     let headline = headline.map(|text| collapse_whitespace(text)).into_iter().filter(is_missing);

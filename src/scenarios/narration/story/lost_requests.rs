@@ -42,6 +42,22 @@ struct LossPeriod {
 
 impl RequestLosses {
     pub(super) fn record(&mut self, fact: StoryFact<'_>, timeline: &mut Timeline, lang: Lang) {
+        // A step that is at most a second old has not ended the earlier period yet.
+        if timeline.reading.is_some() {
+            let is_over = |period: &LossPeriod| {
+                timeline.last_step > period.last
+                    && fact.at.since(period.last) > period.recovery_time()
+            };
+            if self.0.get(fact.name()).is_some_and(is_over)
+                && let Some(period) = self.0.remove(fact.name())
+            {
+                // The end of a period is no part of the request that is lost now.
+                timeline.read_at(fact.at, None);
+                timeline.add(period.recovery_line(fact.name(), lang));
+                timeline.read_at(fact.at, Some(fact.id));
+            }
+        }
+
         let begin = || LossPeriod {
             from: fact.at,
             service: fact.fields.object.clone(),
@@ -50,7 +66,9 @@ impl RequestLosses {
         let period = self.0.entry(fact.name().to_owned()).or_insert_with(begin);
         (period.last, period.count) = (fact.at, period.count + 1);
         let reason = describe_lost_request(fact.fields, lang);
-        if period.count == 1 && timeline.reading.is_some() {
+        // A step during an outage can begin another problem, which shows in the reason.
+        let is_new_problem = timeline.last_step > period.from && !period.reasons.contains(&reason);
+        if (period.count == 1 || is_new_problem) && timeline.reading.is_some() {
             let args = [("service", fact.name().to_owned()), ("why", reason.clone())];
             let mut line =
                 StoryLine::new(fact.at, LineSeverity::Bad, NarrationMessage::RequestsLost, &args);

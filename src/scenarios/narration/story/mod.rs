@@ -148,6 +148,8 @@ pub struct Story {
     last_command: (SimTime, String),
     /// When the user last sent a request to a program in the cluster.
     last_network_request: Option<SimTime>,
+    /// The times of the user's actions. Only an unfolded story knows them.
+    action_times: OrderedSet<SimTime>,
     elections: Elections,
     /// Whether etcd had no quorum when the lines were last taken.
     lacks_quorum: bool,
@@ -193,6 +195,7 @@ impl Story {
             last_pod_change: SimTime::ZERO,
             last_command: (SimTime::ZERO, String::new()),
             last_network_request: None,
+            action_times: OrderedSet::new(),
             elections: Elections::default(),
             lacks_quorum: false,
             quorum_checked_at: SimTime::ZERO,
@@ -329,8 +332,10 @@ impl Story {
             .iter()
             .position(|note| note.at == fact.at && step.is_none_or(|step| step == note.step));
         line.details.extend(note.map(|index| self.notes.remove(index).text));
+        line.stop.is_action = step.is_none() && self.action_times.contains(&fact.at);
         if !target.is_empty() {
             line = line.about(target, Folding::Alike);
+            line.stop.is_repetition = step.is_none() && !line.stop.is_action;
         }
         line.is_step = true;
         self.timeline.add_step(line);

@@ -234,7 +234,7 @@ fn prepare_unfolded_merge(earlier: &mut StoryLine, line: &StoryLine) -> bool {
         earlier.stop.shown_at = earlier.stop.shown_at.max(line.from);
         return true;
     }
-    let is_repeat = !line.is_step && earlier.concerns(&line.subject);
+    let is_repeat = (!line.is_step || line.stop.is_repetition) && earlier.concerns(&line.subject);
     if is_repeat && earlier.stop.opening.is_none() {
         earlier.stop.opening = Some(Box::new(earlier.clone()));
     }

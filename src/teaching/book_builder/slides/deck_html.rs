@@ -16,7 +16,7 @@ const MAX_SENTENCES: usize = 6;
 
 crate::ui_texts::texts! {
     enum DeckText {
-        AllStops { tr: "Koşunun {count} durağı, her biri bir slaytta.", en: "The run has {count} stop(s), each on a slide." },
+        AllStops { tr: "Koşunun {count} durağı var.", en: "The run has {count} stop(s)." },
         SomeStops { tr: "Koşunun {count} durağı {slides} slaytta özetlendi; hepsini aşağıdaki komut gösterir.", en: "The run's {count} stops are summarised in {slides} slides; the command below shows all of them." },
         Keys { tr: "Ok tuşlarıyla, kumandayla ya da kaydırarak ilerleyin. F tam ekran yapar.", en: "Turn with the arrow keys, a clicker or a swipe. F fills the screen." },
         Previous { tr: "Önceki slayt", en: "Previous slide" },

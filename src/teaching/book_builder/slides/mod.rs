@@ -37,7 +37,7 @@ pub struct SlideSources<'h> {
 pub fn write_slides(app: &mut App, sources: SlideSources<'_>) -> Option<String> {
     let lang = app.look().lang;
     let stops = app.whole_lecture();
-    let secrets = SecretMask::new(app.furthest_run()?);
+    let secrets = SecretMask::new(app.furthest_run()?, &stops);
     let mut passages = PassageReader::new(sources.read_image);
 
     let mut slides = Vec::new();

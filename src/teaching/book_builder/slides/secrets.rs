@@ -2,13 +2,13 @@
 
 use crate::api::{Kind, Object, Secret};
 use crate::kernel::{OrderedSet, StableSort as _};
-use crate::narration::LineSeverity;
-use crate::narration::story::stops::{StopKind, StopLine};
+use crate::narration::story::stops::{Stop, StopKind, StopLine};
 use crate::observe::FactKind;
 use crate::prompt_shell::{kubectl_text, values_of_secret};
 use crate::runner::Run;
 use crate::ui_texts::escaping::escape_xml;
 use crate::wire::Note;
+use crate::wire::etcd::EtcdRequest;
 use crate::wire::recorded_command::CommandTool;
 
 const HIDDEN: &str = "***";
@@ -19,13 +19,13 @@ pub(super) struct SecretMask {
     /// Every value that a Secret of the run has had or was to have, longest first.
     values: Vec<String>,
     /// Those that are also the name of an object, such as the user `postgres` beside the Deployment `postgres`.
-    /// Outside a command such a word names the object.
+    /// Prova's own words, such as `leader`, count as names too: hiding them in a known sentence would give them away.
     names: OrderedSet<String>,
 }
 
 impl SecretMask {
     /// Collects the values of a run that has been simulated to its end.
-    pub(super) fn new(run: &Run) -> SecretMask {
+    pub(super) fn new(run: &Run, stops: &[Stop]) -> SecretMask {
         let (plan, seen) = (run.plan(), run.seen());
         let changes =
             seen.into_iter().flat_map(|seen| seen.facts.iter()).filter_map(|(_, fact)| {
@@ -43,7 +43,15 @@ impl SecretMask {
         let values: OrderedSet<String> =
             secrets.flat_map(|secret| values_of_secret(secret)).collect();
         let names = objects.iter().map(|object| object.meta().name.as_str());
-        let names = names.filter(|name| values.contains(*name)).map(str::to_owned).collect();
+        let own_lines =
+            stops.iter().flat_map(|stop| &stop.lines).filter(|line| is_in_own_words(line, run));
+        let own_words =
+            own_lines.flat_map(|line| line.sentence.split(|ch: char| !ch.is_alphanumeric()));
+        let names = names
+            .chain(own_words)
+            .filter(|name| values.contains(*name))
+            .map(str::to_owned)
+            .collect();
         // A file in a Secret can also be shown line by line.
         let lines =
             values.iter().filter(|value| value.contains('\n')).flat_map(|value| value.lines());
@@ -87,26 +95,39 @@ impl SecretMask {
         };
 
         let mut sentence = line.parts().0.to_owned();
-        if command.tool == CommandTool::Kubectl
-            && let Ok(args) = prova_kubectl::split_shell_words(&command.sent)
-            && let shown = kubectl_text(&command.sent, &args, run)
+        if command.shown().starts_with("kubectl ")
+            && let Ok(args) = prova_kubectl::split_shell_words(command.shown())
+            && let shown = kubectl_text(command.shown(), &args, run)
             && shown.contains(HIDDEN)
         {
-            // An error can quote what the command sent.
+            // The error about a patch can quote it in another form. That about a literal names only the object.
+            let has_literals = args.iter().any(|arg| arg.starts_with("--from-literal"));
+            let error = sentence.split_once(command.shown().as_str()).filter(|_| has_literals);
             let before = sentence.split_once("kubectl ").map_or("", |(before, _)| before);
-            sentence = format!("{before}{shown}");
+            sentence = format!("{before}{shown}{}", error.map_or("", |(_, error)| error));
         }
-        if line.kind == StopKind::Answer
-            && let Some(start) =
-                sentence.find(SECRETS_PREFIX).filter(|_| line.tone != LineSeverity::Bad)
+        // What follows a Secret's key is its value, in a `put` and in an answer.
+        if command.tool == CommandTool::Etcdctl
+            && let Some(start) = sentence.find(SECRETS_PREFIX)
         {
-            let end = sentence[start..]
-                .find(char::is_whitespace)
-                .map_or(sentence.len(), |end| start + end);
-            sentence = format!("{} {HIDDEN}", sentence[..end].trim_end_matches(';'));
+            let length = sentence[start..].find(char::is_whitespace);
+            let has_value = line.kind == StopKind::Answer
+                || matches!(command.etcd_request(), Some(request) if !matches!(request, EtcdRequest::Range(_)));
+            if let Some(length) = length.filter(|_| has_value) {
+                sentence = format!("{} {HIDDEN}", sentence[..start + length].trim_end_matches(';'));
+            }
         }
         self.hide(&sentence)
     }
+}
+
+/// Whether a line quotes nothing that a user or a program wrote, as a command, an Event or a bookmark does.
+fn is_in_own_words(line: &StopLine, run: &Run) -> bool {
+    let fact = line.fact.and_then(|id| run.seen()?.facts.get(id));
+    matches!(line.kind, StopKind::Timer | StopKind::Request | StopKind::Vote | StopKind::Result)
+        || fact.is_some_and(
+            |fact| matches!(&fact.what, FactKind::Changed(change) if change.kind == Kind::Node),
+        )
 }
 
 /// A figure cuts a long text, and ends it with an ellipsis.

@@ -61,20 +61,21 @@ impl Slide {
         };
 
         let sentence_of = |line: &StopLine| {
+            let main_clause = secrets.hide_in_main_clause(line, cx.run);
+            if line.kind != StopKind::Bookmark {
+                return Sentence { main_clause, consequences: secrets.hide(line.parts().1) };
+            }
             // A bookmark has only a name, so the figure says what there is to see.
-            let consequences = match line.kind == StopKind::Bookmark {
-                true => format!(": {}", wide.headline),
-                false => line.parts().1.to_owned(),
-            };
-            Sentence {
-                main_clause: secrets.hide_in_main_clause(line, cx.run),
-                consequences: secrets.hide(&consequences),
+            let headline = secrets.hide(&wide.headline);
+            match stop.notes.is_empty() {
+                true => Sentence { main_clause, consequences: format!(": {headline}") },
+                false => Sentence { main_clause: headline, consequences: String::new() },
             }
         };
         Some(Slide {
             time: format_timestamp(lang, stop.at),
             tone: stop.lines.first()?.tone,
-            sentences: stop.lines.iter().map(sentence_of).collect(),
+            sentences: stop.told_lines().map(sentence_of).collect(),
             waits: stop.wait_sentences(lang).iter().map(|wait| secrets.hide(wait)).collect(),
             notes: stop.notes.iter().map(|note| secrets.hide(&note.text)).collect(),
             figure,

@@ -125,20 +125,17 @@ impl OpenScenario {
     }
 
     pub(super) fn seek_to_stop(&mut self, direction: Direction, lang: Lang) -> PlaybackUpdate {
-        // A key press during a seek goes on from where that seek would have ended.
-        let origin = match (&self.seek, self.lecture_target()) {
-            (Some(PendingSeek::Stop(seek)), _) => seek.origin,
-            (_, Some(target)) => target,
-            (_, None) => self.now(),
+        // A seek that is under way, such as that of `--at`, counts as finished.
+        let origin = if let Some(PendingSeek::Stop(seek)) = &self.seek {
+            seek.origin
+        } else if let Some(PendingSeek::To(SeekTarget::Time(target), _)) = self.seek {
+            target.min(self.timeline().end())
+        } else {
+            self.now()
         };
         self.stop();
         self.resume_following();
         self.start_seek(PendingSeek::Stop(StopSeek { origin, direction, lang }))
-    }
-
-    fn lecture_target(&self) -> Option<SimTime> {
-        let Some(PendingSeek::To(SeekTarget::Time(at), _)) = self.seek else { return None };
-        self.lecture.index_at(at).map(|_| at)
     }
 
     /// Simulates ahead until no earlier stop can turn up, and then goes to the stop.
@@ -154,7 +151,7 @@ impl OpenScenario {
             (Direction::Next, None) => SimTime::MAX,
             (Direction::Next, Some(stop)) => stop.at,
             (Direction::Previous, _) => seek.origin,
-            (Direction::Here, _) => seek.origin + Span::millis(1),
+            (Direction::Here, _) => seek.origin + Span::secs(1),
         };
         if self.lecture.settled_until() < needed && !self.timeline().is_explored() {
             self.timeline_mut().explore(steps);
@@ -166,7 +163,10 @@ impl OpenScenario {
                 self.show_stop_view(&stop.view);
                 (SeekTarget::Time(stop.at), None)
             }
-            (None, Direction::Here) => return SeekProgress::done(None),
+            (None, Direction::Here) if seek.origin == self.now() => {
+                return SeekProgress::done(None);
+            }
+            (None, Direction::Here) => (SeekTarget::Time(seek.origin), None),
             (None, Direction::Previous) => (SeekTarget::Step(0), None),
             (None, Direction::Next) => {
                 self.close_panels();
@@ -223,7 +223,15 @@ impl App {
         if let Some(session) = self.ui.session.as_mut().filter(|_| is_run_alone) {
             session.focus = Focus::Main;
             session.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
-            self.move_to_stop(Direction::Here);
+            // No stop lies at the very start. Any other kind of seek must reach its own target.
+            let is_past_start = match session.seek {
+                Some(PendingSeek::To(SeekTarget::Time(_), _)) => true,
+                Some(_) => false,
+                None => session.now() > SimTime::ZERO,
+            };
+            if is_past_start {
+                self.move_to_stop(Direction::Here);
+            }
         }
     }
 
@@ -269,7 +277,11 @@ impl App {
 
     /// What `w` explains at a stop, unless the user has selected something.
     pub(super) fn subject_of_stop(&self) -> Option<Target> {
-        let Subject::Object(kind, key) = &self.projected_stop()?.subject else { return None };
+        let subject = &self.projected_stop()?.subject;
+        if let Subject::Process(slot) = subject {
+            return Some(Target::Process(*slot));
+        }
+        let Subject::Object(kind, key) = subject else { return None };
         Some(Target::Object(*kind, key.clone()))
     }
 
@@ -322,6 +334,11 @@ impl App {
                 // The note covers the timeline's labels, and with them the bookmark's name.
                 texts.push(format!("{name}: {text}"));
             }
+        }
+        // Without its name, a bookmark at which nothing has changed would look like the stop before it.
+        if is_projected && texts.is_empty() {
+            let bookmarks = stop.lines.iter().filter(|line| line.kind == StopKind::Bookmark);
+            texts.extend(bookmarks.map(|line| line.sentence.clone()));
         }
         texts
     }

@@ -104,9 +104,6 @@ const GAP: usize = 2;
 /// The preferred maximum width of a label. A label may exceed it only if no other label needs the space.
 const PREFERRED_LABEL_WIDTH: usize = 28;
 
-/// A longer label that does not fit is tried again with this width.
-const MIN_LABEL_WIDTH: usize = 16;
-
 /// Places as many labels as fit, by their kinds and then starting nearest to the cursor. A label that does not fit is
 /// omitted.
 pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> StyledLine {
@@ -133,12 +130,8 @@ pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> Sty
         if label.length == 0 || labels.iter().any(|other| other.column == column) {
             continue;
         }
-        let shortened = MarkLabel { length: label.length.min(MIN_LABEL_WIDTH), ..label };
-        let mut candidates =
-            [label, shortened].into_iter().map(|label| with_label_inserted(&labels, label));
-        if let Some(candidate) =
-            candidates.find(|candidate| position_labels(candidate, available_width).is_some())
-        {
+        let candidate = with_label_inserted(&labels, label);
+        if position_labels(&candidate, available_width).is_some() {
             labels = candidate;
         }
     }

@@ -52,7 +52,8 @@ pub(super) fn group_lines<'l>(
         if plan.is_etcd_alone() { StopView::Election(ElectionGroup::Etcd) } else { StopView::Map };
     let mut stops: Vec<Stop> = Vec::new();
     let mut is_pinned = false;
-    for item in items {
+    for mut item in items {
+        name_late_answer(&mut item.placed.line, stops.last().and_then(|stop| stop.lines.last()));
         let previous_view = stops.last().map_or(&first_view, |stop| &stop.view);
         let view = match (&item.placed.view, previous_view) {
             (ViewChoice::Fixed(view), _) => view.clone(),
@@ -78,6 +79,18 @@ pub(super) fn group_lines<'l>(
     stops
 }
 
+/// An answer that does not follow its own command would be taken for that of another. A failure names it anyway.
+fn name_late_answer(line: &mut StopLine, previous: Option<&StopLine>) {
+    let is_late = line.kind == StopKind::Answer && previous.is_none_or(|step| !line.answers(step));
+    let Some(command) = line.command.as_ref().filter(|_| is_late && line.tone != LineSeverity::Bad)
+    else {
+        return;
+    };
+    line.sentence = format!("{command}; {}", line.sentence);
+    line.consequences_start = line.sentence.len();
+    line.main_clauses = vec![(line.since, on_one_line(&line.sentence))];
+}
+
 /// Whether an item that comes later than a stop is still a part of it.
 fn continues(stop: &Stop, item: &Item, view: &StopView) -> bool {
     let (Some(first), Some(last)) = (stop.lines.first(), stop.lines.last()) else { return false };
@@ -85,9 +98,8 @@ fn continues(stop: &Stop, item: &Item, view: &StopView) -> bool {
     let is_near = line.since.since(stop.at) <= SAME_MOMENT;
     match (last.kind, line.kind) {
         (StopKind::Bookmark, StopKind::Step) => false,
-        (_, StopKind::Bookmark) | (StopKind::Bookmark, _) | (StopKind::Step, StopKind::Answer) => {
-            is_near
-        }
+        (_, StopKind::Bookmark) | (StopKind::Bookmark, _) => is_near,
+        (StopKind::Step, StopKind::Answer) => is_near && line.answers(last),
         (StopKind::Vote, StopKind::Vote) => is_near && stop.view == *view,
         (StopKind::Outcome, StopKind::Outcome) => {
             first.kind == StopKind::Outcome
@@ -162,6 +174,7 @@ fn bookmark_item(mark: &TimeMarker, plan: &Plan, options: StopOptions<'_>) -> It
         consequences_start: name.len(),
         waits: Vec::new(),
         fact: None,
+        command: None,
         main_clauses: Vec::new(),
     };
     let placed = PlacedLine {

@@ -23,7 +23,7 @@ mod stop_list;
 pub(super) mod unfolding;
 
 use crate::LineSeverity;
-use crate::api::ObjectKey;
+use crate::api::{ObjectKey, Str};
 use crate::cluster::ElectionGroup;
 use crate::explanation::{Subject, Wait};
 use crate::kernel::SimTime;
@@ -68,6 +68,8 @@ pub struct StopLine {
     pub waits: Vec<Wait>,
     /// The fact that the line reports, if there is one.
     pub fact: Option<FactId>,
+    /// The command that the line tells or answers.
+    command: Option<Str>,
     /// The main clause from each time on, oldest first. It grows while changes are merged into the line.
     main_clauses: Vec<(SimTime, String)>,
 }
@@ -151,11 +153,19 @@ impl From<MarkKind> for LabelKind {
 }
 
 impl Stop {
+    /// The lines to tell. A failure names its command, so that command's own line is left out.
+    pub fn told_lines(&self) -> impl Iterator<Item = &StopLine> {
+        let has_failed = |step: &StopLine| {
+            self.lines.iter().any(|line| line.answers(step) && line.tone == LineSeverity::Bad)
+        };
+        self.lines.iter().filter(move |line| !has_failed(line))
+    }
+
     /// All that happened, on one line. It has no capital or final period, because it may begin with a name and end
     /// with a command.
     pub fn sentence(&self) -> String {
         let lines: Vec<String> =
-            self.lines.iter().map(|line| on_one_line(&line.sentence)).collect();
+            self.told_lines().map(|line| on_one_line(&line.sentence)).collect();
         lines.join("; ")
     }
 
@@ -167,6 +177,11 @@ impl Stop {
 }
 
 impl StopLine {
+    /// Whether this line is the answer to the command that `step` tells.
+    fn answers(&self, step: &StopLine) -> bool {
+        (step.kind, self.kind) == (StopKind::Step, StopKind::Answer) && self.command == step.command
+    }
+
     /// The sentence's main clause, and the consequences that follow it.
     pub fn parts(&self) -> (&str, &str) {
         self.sentence.split_at_checked(self.consequences_start).unwrap_or((&self.sentence, ""))

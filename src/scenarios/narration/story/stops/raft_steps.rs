@@ -21,7 +21,7 @@ crate::simulation_texts::texts! {
     enum RaftStepText {
         TimedOut { tr: "{member} liderden haber alamadı; seçim sayacı doldu", en: "{member} hears from no leader, and its election timer runs out" },
         TimedOutAgain { tr: "{member} çoğunluğu sağlayamadı (dönem {term}); seçim sayacı yeniden doldu", en: "{member} got no majority in term {term}, and its election timer runs out again" },
-        PreVote { tr: "önce ön oylamada soruyor: aday olsam oy verir misiniz", en: "it first asks in a pre-vote whether it could win" },
+        PreVote { tr: "önce ön oylamada soruyor: aday olsam oy verir misiniz?", en: "it first asks in a pre-vote whether it could win" },
         AsksVotes { tr: "{member} aday oldu (dönem {term}): kendine oy verdi, ötekilerden oy istiyor", en: "{member} is a candidate in term {term}: it has voted for itself, and asks the others for their votes" },
         Stands { tr: "{member} aday oldu (dönem {term})", en: "{member} became a candidate (term {term})" },
         Grants { tr: "{voter}, {member} adayına oy veriyor: adayın günlüğü güncel", en: "{voter} votes for {member}, whose log is up to date" },

@@ -49,10 +49,14 @@ pub fn summarize(stops: &[Stop], max: usize) -> Vec<usize> {
     chosen
 }
 
-/// The index of the stop at `at`, or else of the first one in the millisecond that the clock shows as `at`.
+/// The index of the stop at `at`, of the first one in the millisecond that the clock shows as `at`, or of the one
+/// that has a label, such as a bookmark's, at that time.
 pub fn stop_named_by(stops: &[Stop], at: SimTime) -> Option<usize> {
     let index = stops.partition_point(|stop| stop.at < at);
-    stops.get(index).filter(|stop| stop.at.since(at) < CLOCK_RESOLUTION).map(|_| index)
+    let is_named = |stop: &&Stop| {
+        stop.at.since(at) < CLOCK_RESOLUTION || stop.labels.iter().any(|label| label.at == at)
+    };
+    stops.get(index).filter(is_named).map(|_| index)
 }
 
 /// The shortest value of `--at` that names a stop, such as `61.325s`.

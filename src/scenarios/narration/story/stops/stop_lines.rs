@@ -1,13 +1,14 @@
 //! Turns a line of the unfolded story into a line of a stop, with its view, its subject and its label.
 
 use crate::LineSeverity;
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Kind, ObjectKey, Str};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::explanation::{Subject, Wait, WaitKind, waits_before};
-use crate::fact_sentence::{field, lease_holder_name};
-use crate::kernel::{OrderedMap, OrderedSet, SimTime};
+use crate::fact_sentence::{describe_target, field, lease_holder_name};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot};
 use crate::observe::{Fact, FactFields, FactId, FactKind, Observation};
 use crate::runner::Run;
+use crate::scenario::steps::{Action, action_label};
 use crate::shorten_messages::truncate_lines;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
@@ -69,7 +70,6 @@ pub(super) enum Disclosure {
 
 #[derive(Debug, Default)]
 pub(super) struct LineBuilder {
-    action_times: OrderedSet<SimTime>,
     /// The waits that finished lines have told.
     shown_waits: OrderedSet<(WaitKind, u64)>,
     /// The waits before the outcome of each line that is still open.
@@ -77,10 +77,6 @@ pub(super) struct LineBuilder {
 }
 
 impl LineBuilder {
-    pub(super) fn add_action_times(&mut self, times: impl Iterator<Item = SimTime>) {
-        self.action_times.extend(times);
-    }
-
     /// Converts a line that can no longer change.
     pub(super) fn finish(&mut self, line: &StoryLine, run: &Run, lang: Lang) -> PlacedLine {
         let mut shown = std::mem::take(&mut self.shown_waits);
@@ -121,7 +117,10 @@ impl LineBuilder {
         let source = Source::of(&line, run);
         let kind = source.kind(&line);
         let mut main_clauses = std::mem::take(&mut line.stop.main_clauses);
-        if main_clauses.is_empty() || line.message != told_message {
+        if kind == StopKind::Start {
+            // Its time is that of the readiness, so the log must tell that too.
+            main_clauses = vec![(line.from, line.text(lang))];
+        } else if main_clauses.is_empty() || line.message != told_message {
             main_clauses = vec![(line.from, line.main_clause(lang))];
         }
         for (_, clause) in &mut main_clauses {
@@ -144,44 +143,50 @@ impl LineBuilder {
             sentence,
             waits: select_waits(&line, chain, shown),
             fact: line.stop.fact.or(line.outcome),
+            command: source.command(),
             main_clauses,
         };
         let view = source.view(&line, run);
         PlacedLine {
             at: line.shown_at(),
-            subject: subject_of(&line, &view),
-            label: self.label(&line, &stop_line, &source, is_eviction, lang),
+            subject: subject_of(&line, &source, &view),
+            label: label(&line, &stop_line, &source, is_eviction, lang),
             note: line.details.first().filter(|_| kind == StopKind::Step).cloned(),
             in_exercise: source.disclosure(&line, is_eviction, lang),
             line: stop_line,
             view,
         }
     }
+}
 
-    fn label(
-        &self,
-        line: &StoryLine,
-        stop_line: &StopLine,
-        source: &Source<'_>,
-        is_eviction: bool,
-        lang: Lang,
-    ) -> Option<StopLabel> {
-        let at = line.from;
-        if let Some(Note::Fault { kind: FaultKind::NoTarget, .. }) = source.note() {
-            return None;
-        }
-        if line.is_step {
-            let is_action = source.step.is_none() && self.action_times.contains(&at);
-            let kind = if is_action { LabelKind::Action } else { LabelKind::Step };
-            return Some(StopLabel { at, kind, name: stop_line.main_clause(at).to_owned() });
-        }
-        let name = if is_eviction {
-            BriefText::Eviction.text(lang).to_owned()
-        } else {
-            line.stop.label.clone().or_else(|| source.turning_point(line, lang))?
-        };
-        Some(StopLabel { at, kind: LabelKind::Outcome, name })
+fn label(
+    line: &StoryLine,
+    stop_line: &StopLine,
+    source: &Source<'_>,
+    is_eviction: bool,
+    lang: Lang,
+) -> Option<StopLabel> {
+    let at = line.from;
+    if !line.is_step {
+        let eviction = is_eviction.then(|| BriefText::Eviction.text(lang).to_owned());
+        let name = eviction
+            .or_else(|| line.stop.label.clone())
+            .or_else(|| source.turning_point(line, lang))?;
+        return Some(StopLabel { at, kind: LabelKind::Outcome, name });
     }
+
+    let name = match (source.note(), source.step) {
+        (Some(Note::Fault { kind: FaultKind::NoTarget, .. }), _) => return None,
+        // A label is cut at its end, where a sentence has its verb.
+        (Some(Note::Fault { target, .. }), Some(step))
+            if line.others.is_empty() && **target != FaultSubject::WholeNetwork =>
+        {
+            format!("{}: {}", action_label(step.word(), lang), describe_target(target, lang))
+        }
+        (Some(_) | None, _) => stop_line.main_clause(at).to_owned(),
+    };
+    let kind = if line.stop.is_action { LabelKind::Action } else { LabelKind::Step };
+    Some(StopLabel { at, kind, name })
 }
 
 /// A warning that the story may withdraw is known only once that can no longer happen.
@@ -193,9 +198,11 @@ fn known_at(line: &StoryLine, run: &Run) -> SimTime {
     told_at.max(line.from + START_UP_LIMIT).min(run.plan().until)
 }
 
-fn subject_of(line: &StoryLine, view: &ViewChoice) -> Subject {
+fn subject_of(line: &StoryLine, source: &Source<'_>, view: &ViewChoice) -> Subject {
     match (view, &line.object) {
-        (ViewChoice::Fixed(StopView::Election(group)), _) => Subject::Group(*group),
+        (ViewChoice::Fixed(StopView::Election(group)), _) => {
+            line.stop.process.or(source.process()).map_or(Subject::Group(*group), Subject::Process)
+        }
         (ViewChoice::Fixed(StopView::Chart(Some(scaler))), _) => {
             Subject::Object(Kind::HorizontalPodAutoscaler, scaler.clone())
         }
@@ -219,8 +226,8 @@ pub(super) fn election_view(group: ElectionGroup, seen: &Observation) -> StopVie
 struct Source<'r> {
     fact: Option<&'r Fact>,
     aspects: Vec<FactFields>,
-    /// The number of the scenario's step that caused the fact.
-    step: Option<usize>,
+    /// The scenario's step that caused the fact.
+    step: Option<&'r Action>,
 }
 
 impl<'r> Source<'r> {
@@ -231,13 +238,28 @@ impl<'r> Source<'r> {
         Source {
             fact,
             aspects: both.map(|(seen, fact)| seen.describe(fact)).unwrap_or_default(),
-            step: both.and_then(|(seen, fact)| seen.steps.step_of(fact.event)),
+            step: both.and_then(|(seen, fact)| {
+                Some(&run.plan().steps.get(seen.steps.step_of(fact.event)?)?.action.value)
+            }),
         }
     }
 
     fn note(&self) -> Option<&'r Note> {
         let FactKind::Noted(note) = &self.fact?.what else { return None };
         Some(note)
+    }
+
+    /// The one process that a fault struck, or that reports its new role.
+    fn process(&self) -> Option<Slot> {
+        if let Note::Fault { actors, .. } = self.note()? {
+            return actors.first().copied().filter(|_| actors.len() == 1);
+        }
+        matches!(self.note()?, Note::Raft(_) | Note::Leading { .. }).then_some(self.fact?.actor)
+    }
+
+    fn command(&self) -> Option<Str> {
+        let Note::Kubectl { command, .. } = self.note()? else { return None };
+        Some(command.sent.clone())
     }
 
     fn aspect(&self, what: &str) -> Option<&FactFields> {
@@ -346,12 +368,13 @@ impl<'r> Source<'r> {
         let is_failure = self.kind(line) == StopKind::Answer && line.tone == LineSeverity::Bad;
         let is_told = line.is_step
             || is_failure
-            || line.stop.kind == StopKind::Start
             || self.node_readiness(line).is_some()
             || matches!(self.note(), Some(Note::Hand(_) | Note::Restored(_)));
 
         if let Some(sentence) = &line.stop.without_answers {
             Disclosure::Replacement(sentence.clone())
+        } else if line.stop.kind == StopKind::Start {
+            Disclosure::Replacement(line.main_clause(lang))
         } else if is_told {
             Disclosure::MainClause
         } else if is_eviction {

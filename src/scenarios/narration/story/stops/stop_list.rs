@@ -70,8 +70,7 @@ impl StopList {
         story.load.stable_sort_by_key(|line| line.from);
         story.load.reverse();
 
-        let mut builder = LineBuilder::default();
-        builder.add_action_times(run.actions().iter().map(|(at, _)| at));
+        story.action_times.extend(run.actions().iter().map(|(at, _)| at));
         StopList {
             plan: Arc::clone(plan),
             seed: run.sim().seed(),
@@ -83,7 +82,7 @@ impl StopList {
             election_positions: [(BOOT_END, 0); 3],
             raft: RaftSteps::default(),
             leases: Default::default(),
-            builder,
+            builder: LineBuilder::default(),
             finished: Vec::new(),
             open: Vec::new(),
         }
@@ -145,7 +144,7 @@ impl StopList {
             *self = StopList::new(timeline, self.lang());
             return true;
         }
-        self.builder.add_action_times(new_actions().map(|(at, _)| at));
+        self.story.action_times.extend(new_actions().map(|(at, _)| at));
         self.action_count = actions.len();
         false
     }
@@ -276,8 +275,9 @@ impl StopList {
             ElectionGroup::Scheduler => (ActorRole::Scheduler(number), Some(0)),
             ElectionGroup::Controllers => (ActorRole::Controllers(number), Some(1)),
         };
-        let (member, lang) = (seen.directory.name(seen.directory.slot(role)), self.story.lang);
-        match lease {
+        let slot = seen.directory.slot(role);
+        let (member, lang) = (seen.directory.name(slot), self.story.lang);
+        let mut lines = match lease {
             Some(index) => {
                 let view = election_view(group, seen);
                 Vec::from_iter(self.leases[index].on_event(event, &member, view, lang))
@@ -285,7 +285,9 @@ impl StopList {
             // A single member elects itself at once.
             None if seen.directory.counts().etcd_members < 2 => Vec::new(),
             None => self.raft.on_event(event, &member, lang),
-        }
+        };
+        lines.iter_mut().for_each(|line| line.stop.process = Some(slot));
+        lines
     }
 }
 

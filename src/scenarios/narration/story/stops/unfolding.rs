@@ -5,7 +5,7 @@
 
 use crate::LineSeverity;
 use crate::fact_sentence::format_fact;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::FactId;
 use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::{Key as _, Lang};
@@ -43,6 +43,12 @@ pub(in crate::story) struct StopData {
     pub(in crate::story) known_at: SimTime,
     /// The fact that was being read when the line was added.
     pub(in crate::story) fact: Option<FactId>,
+    /// Whether the line is a fault that its step repeats or ends later, by itself.
+    pub(in crate::story) is_repetition: bool,
+    /// Whether the line is a step of the user, and not of the scenario.
+    pub(in crate::story) is_action: bool,
+    /// The process that the line is about.
+    pub(in crate::story) process: Option<Slot>,
     pub(in crate::story) view: Option<StopView>,
     /// The label on the timeline, for a turning point.
     pub(in crate::story) label: Option<String>,
@@ -139,16 +145,17 @@ impl Story {
     /// has no such line and is told by itself.
     pub(in crate::story) fn unfold_load_step(&mut self, fact: StoryFact<'_>, lang: Lang) {
         let step = format_fact(fact.fields, lang).1;
+        let is_action = self.action_times.contains(&fact.at);
         let is_load = |line: &StoryLine| {
             line.from == fact.at && line.stop.kind == StopKind::Step && line.stop.fact.is_none()
         };
         if let Some(line) = self.timeline.latest(fact.at, is_load) {
             (line.stop.fact, line.stop.without_answers) = (Some(fact.id), Some(step));
-            line.is_step = true;
+            (line.is_step, line.stop.is_action) = (true, is_action);
             return;
         }
         let mut line = StoryLine::sentence(fact.at, (LineSeverity::Act, step));
-        line.is_step = true;
+        (line.is_step, line.stop.is_action) = (true, is_action);
         self.timeline.add(line.as_stop(StopKind::Step, StopView::Chart(None)));
     }
 }
