@@ -125,7 +125,7 @@ fn apply(app: &mut App, input: impl FnOnce(&mut App)) {
             app.provide(Err("no disk".to_owned()));
         }
     }
-    app.serve(|_, _| {});
+    app.serve(|_, _| prova_runner::WriteOutcome::Unchanged);
     let steps = Run::steps_on_this_thread() - before;
     assert!(steps <= MAX_STEPS_PER_INPUT, "one input cost {steps} steps");
 }

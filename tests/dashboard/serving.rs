@@ -25,12 +25,17 @@ fn run_client_command(app: &mut App, line: &str) {
     let args = prova_kubectl::split_shell_words(line).expect("words");
     let mut session = KubectlSession::new(&args).expect("a command");
     let exited = KubectlProgress::Exited(0);
-    assert!(app.serve(|timeline, _| assert_eq!(session.poll(timeline), exited)));
+    assert!(
+        app.serve(|live, _| live.write(|timeline| assert_eq!(session.poll(timeline), exited)).1)
+    );
 }
 
 fn is_rewound(app: &mut App) -> bool {
     let mut result = None;
-    app.serve(|_, is_rewound| result = Some(is_rewound));
+    app.serve(|_, is_rewound| {
+        result = Some(is_rewound);
+        prova_runner::WriteOutcome::Unchanged
+    });
     result.expect("the timeline is lent")
 }
 

@@ -38,7 +38,7 @@ fn write_after_a_rewind_branches_and_keeps_the_old_timeline() {
     };
     assert_eq!(codes(&mut session), [200, 404, 200]);
     session.assert_replays();
-    let [left] = session.clients.take_branches().try_into().expect("one branch");
+    let [left] = session.timeline.take_abandoned().try_into().expect("one branch");
     session.timeline = left;
     session.advance(30);
     assert_eq!(codes(&mut session), [200, 200, 404]);

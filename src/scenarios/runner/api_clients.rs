@@ -59,7 +59,6 @@ pub struct OpenClientRequests {
     /// The step number that the timeline had reached after the last poll.
     step: u64,
     is_rewound: bool,
-    branches: Vec<Timeline>,
     secrets: generated_secrets::GeneratedSecrets,
     /// The typed command that is journaled with the clients' writes.
     command: Option<String>,
@@ -97,12 +96,6 @@ impl OpenClientRequests {
     /// Records that the timeline was rewound or replaced.
     pub const fn mark_rewound(&mut self) {
         self.is_rewound = true;
-    }
-
-    /// Returns the timeline branches abandoned since the last call. A write after a rewind abandons the
-    /// previous branch.
-    pub fn take_branches(&mut self) -> Vec<Timeline> {
-        std::mem::take(&mut self.branches)
     }
 
     /// Processes pending requests. A write advances the clock. If playback is paused, the clock advances
@@ -180,15 +173,11 @@ impl OpenClientRequests {
         step: SendRequest,
         is_paused: bool,
     ) -> usize {
-        // The hold belongs to this poll, so the abandoned branch must not keep it.
-        let is_clock_held = std::mem::take(&mut timeline.is_clock_held);
-        self.branches.extend(timeline.drop_later_actions());
-        timeline.is_clock_held = is_clock_held;
-
+        timeline.drop_later_actions();
         let step = timeline.run().mark_template_rules(step);
         let (action, words) = (timeline.actions().len(), step.written());
         timeline.act(UserAction::new(Action::Request(step), words));
-        if is_clock_held {
+        if timeline.is_clock_held {
             return action;
         }
 

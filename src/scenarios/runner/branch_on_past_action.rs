@@ -57,26 +57,21 @@ fn request_error(mut run: Run) -> Option<Str> {
 }
 
 impl Timeline {
-    /// Like `act_on_new_branch`, but also returns the error if the cluster will reject the action. The error
+    /// Like `act_on_new_branch`, but returns the error if the cluster will reject the action. The error
     /// is found in a copy of the simulation, so the clock does not advance.
     #[doc(hidden)]
-    pub fn act_and_foresee_rejection(
-        &mut self,
-        action: UserAction,
-    ) -> (Option<Timeline>, Option<Str>) {
+    pub fn act_and_foresee_rejection(&mut self, action: UserAction) -> Option<Str> {
         let before = self.run().sim().clone();
         let is_request = matches!(action.action, Action::Request(_));
-        let left = self.act_on_new_branch(action);
+        self.act_on_new_branch(action);
         let run = self.run();
-        (left, if is_request { request_error(run.clone()) } else { command_error(run, before) })
+        if is_request { request_error(run.clone()) } else { command_error(run, before) }
     }
 
-    /// Performs an action and drops the user actions after the cursor. Returns the previous timeline if any
-    /// were dropped.
+    /// Performs an action and drops the user actions after the cursor.
     #[doc(hidden)]
-    pub fn act_on_new_branch(&mut self, action: UserAction) -> Option<Timeline> {
-        let left = self.drop_later_actions();
+    pub fn act_on_new_branch(&mut self, action: UserAction) {
+        self.drop_later_actions();
         self.act(action);
-        left
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
+use crate::kernel::SimTime;
 
 use super::action_journal::UserAction;
 use super::incremental_seek::SeekTarget;
@@ -41,29 +42,42 @@ impl ForkChange {
 }
 
 impl Timeline {
-    /// Drops the user actions after the cursor. Returns the previous timeline if any were dropped.
-    #[doc(hidden)]
-    pub fn drop_later_actions(&mut self) -> Option<Timeline> {
+    /// Drops the user actions after the cursor. If there are any, the previous history is abandoned.
+    pub(super) fn drop_later_actions(&mut self) {
         let cursor = self.cursor();
         if self.actions().latest_time() <= cursor.at {
-            return None;
+            return;
         }
-        let first_later = self.actions().iter().position(|(at, _)| at > cursor.at)?;
-        let (previous, earlier) = (self.clone(), self.actions().actions_until(cursor.at));
+        let Some(first_later) = self.actions().iter().position(|(at, _)| at > cursor.at) else {
+            return;
+        };
+        let earlier = self.actions().actions_until(cursor.at);
         let is_before =
             |run: &Run| run.steps() <= cursor.step && run.actions().len() <= first_later;
         let mut start = self.checkpoints.last_matching(is_before).clone();
         if is_before(&start) {
+            self.abandon_copy();
             self.checkpoints.truncate_after(start.steps());
             start.sync_actions(&earlier);
-            (self.cursor, self.frontier) = (start, None);
         } else {
             // A fork that was replayed from the start already includes its user actions in its first
-            // checkpoint.
-            *self = self.restart_with(start.plan().clone(), &earlier, start.sim().seed()).ok()?;
+            // checkpoint. This cannot fail, because the cluster has been built before.
+            let restarted = self.restart_with(start.plan().clone(), &earlier, start.sim().seed());
+            let Ok(restarted) = restarted else { return };
+            self.abandon_copy();
+            (self.checkpoints, start) = (restarted.checkpoints, restarted.cursor);
         }
+        (self.cursor, self.frontier) = (start, None);
         while !self.go_on(SeekTarget::Back(cursor), u64::MAX) {}
-        Some(previous)
+    }
+
+    /// Seeks to `at`, and drops the user actions and the simulated states after it.
+    #[doc(hidden)]
+    pub fn rewind_to(&mut self, at: SimTime) {
+        self.seek(at);
+        self.drop_later_actions();
+        self.checkpoints.truncate_after(self.cursor.steps());
+        self.frontier = None;
     }
 
     /// Creates an independent timeline with one change and the cursor at the same time.

@@ -243,11 +243,6 @@ impl KubectlSession {
         (std::mem::take(&mut self.stdout), std::mem::take(&mut self.stderr))
     }
 
-    /// Returns the timeline branches that were abandoned because the command wrote after a rewind.
-    pub fn take_branches(&mut self) -> Vec<Timeline> {
-        self.clients.take_branches()
-    }
-
     fn send(&mut self, request: Request, now: SimTime) -> SessionState {
         self.last_request += 1;
         self.clients.enqueue_request(self.last_request, request);

@@ -20,6 +20,7 @@
 //! | `timeline` `checkpoints` | seekable runs and their checkpoints |
 //! | `incremental_seek` | incremental seeking, searching, and inspection of another point in time |
 //! | `fork` `branch_on_past_action` `action_journal` | forks; user actions outside the plan |
+//! | `session` | a live run: its source, branches and end |
 //! | `variation` `replays` | a run with one change; a search that replays such runs within a limit |
 //! | `state_diff` `predicate_across_seeds` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `parallel_map` | many seeds on all cores, same result for any number of threads |
@@ -69,6 +70,7 @@ mod request_loops;
 mod run;
 #[cfg(test)]
 mod saturation_livelock_tests;
+mod session;
 mod shrink;
 mod state_diff;
 mod sweep;
@@ -133,6 +135,9 @@ pub use request_loops::{compact_steps, expand_steps};
 pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
 pub use runtime::is_bare_word;
+pub use session::{
+    Branch, BranchOrigin, ExtensionProgress, Session, WriteOutcome, format_time_field,
+};
 pub use shrink::shrink;
 pub use state_diff::{ObjectDiffKind, ObjectDifference, compare, differing_fields};
 pub use sweep::{DistributionSummary, Sample, SweepResult, summarize_distribution, sweep};

@@ -82,6 +82,10 @@ pub struct Timeline {
     /// Whether the front end extends the run for a write near its end.
     pub(super) is_extensible: bool,
     pub(super) blocked_write: Option<BlockedWrite>,
+    /// Whether the next action must leave a copy of the timeline behind. A session sets this for one write.
+    pub(super) is_original: bool,
+    /// The timeline as it was before each write that started a new branch, until a session takes it.
+    abandoned: Vec<Timeline>,
 }
 
 impl Timeline {
@@ -103,6 +107,8 @@ impl Timeline {
             is_clock_held: false,
             is_extensible: false,
             blocked_write: None,
+            is_original: false,
+            abandoned: Vec::new(),
         }
     }
 
@@ -350,10 +356,36 @@ impl Timeline {
     ///
     /// Later user actions stay scheduled, like the plan's steps.
     pub fn act(&mut self, action: UserAction) {
+        if self.is_original {
+            self.abandon_copy();
+        }
         let at = self.cursor.schedule_action(action);
         self.checkpoints.truncate_after(self.cursor.steps());
         self.frontier = None;
         self.seek(at);
+    }
+
+    /// Keeps the present history, because the timeline is about to depart from it.
+    pub(super) fn abandon_copy(&mut self) {
+        self.is_original = false;
+        // The flags belong to the call that is in progress, so the copy does not get them.
+        self.abandoned.push(Timeline {
+            checkpoints: self.checkpoints.clone(),
+            cursor: self.cursor.clone(),
+            frontier: self.frontier.clone(),
+            user_bookmarks: self.user_bookmarks.clone(),
+            is_clock_held: false,
+            is_extensible: false,
+            blocked_write: None,
+            is_original: false,
+            abandoned: Vec::new(),
+        });
+    }
+
+    /// The histories that the timeline has departed from since the last call, oldest first.
+    #[doc(hidden)]
+    pub fn take_abandoned(&mut self) -> Vec<Timeline> {
+        std::mem::take(&mut self.abandoned)
     }
 
     /// Calls `poll`, in which the writes of API clients are sent, but do not advance the clock to their responses.

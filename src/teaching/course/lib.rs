@@ -45,7 +45,7 @@ pub use exercises::{
     exercise_author_checks, exercise_schema, exercise_translation, learner_answers,
     solution_variants,
 };
-pub use exercises::{exercise_revision, incident_journal, typed_answers};
+pub use exercises::{exercise_revision, incident_journal, journal_recorder, typed_answers};
 pub use grader::{answer_recheck, grading_seeds, grading_texts};
 pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
 pub use lessons::lesson_positions::former_bookmarks;

@@ -177,7 +177,6 @@ impl Workstation {
     pub(super) fn close_interrupted_sessions(&mut self, timeline: &mut Timeline) {
         for mut session in std::mem::take(&mut self.interrupted_sessions) {
             timeline.with_held_clock(|timeline| session.poll(timeline));
-            self.branches.extend(session.take_branches());
         }
     }
 
@@ -225,7 +224,6 @@ impl Workstation {
         timeline: &mut Timeline,
     ) -> Turn {
         let (pid, progress) = (process.pid, self.poll_kubectl(process, answer, timeline));
-        self.branches.extend(process.session.take_branches());
         let (mut stdout, stderr) = process.session.take_raw_output();
         let (mut is_active, input_bytes) = (false, process.input.len());
         let is_refused = |tool| {

@@ -137,7 +137,6 @@ pub struct Workstation {
     output: Vec<Output>,
     effect: Option<HostEffect>,
     recipient: Option<Recipient>,
-    branches: Vec<Timeline>,
     now: SimTime,
     /// The offset of the processes' clock from virtual time. A rewind increases it, because that clock must
     /// not go back.
@@ -190,7 +189,6 @@ impl Workstation {
             output: Vec::new(),
             effect: None,
             recipient: None,
-            branches: Vec::new(),
             now: SimTime::ZERO,
             rewound_seconds: 0,
             wake_at: None,
@@ -359,12 +357,6 @@ impl Workstation {
 
     pub fn take_output(&mut self) -> Vec<Output> {
         std::mem::take(&mut self.output)
-    }
-
-    /// Returns the timelines that were abandoned by `rewind`, or by a write made while the clock was set
-    /// back.
-    pub fn take_branches(&mut self) -> Vec<Timeline> {
-        std::mem::take(&mut self.branches)
     }
 
     pub fn take_effect(&mut self) -> Option<HostEffect> {

@@ -256,7 +256,6 @@ impl Workstation {
         // A write must not advance the clock past a command's timeout, or the command would accept a late response.
         foreground.clients.set_deadline(self.wake_at);
         let outputs = foreground.poll(line, timeline);
-        self.branches.extend(foreground.clients.take_branches());
 
         let is_answered = !outputs.is_empty();
         for (id, destination, output) in outputs {
@@ -269,7 +268,6 @@ impl Workstation {
     pub(super) fn poll_background_requests(&mut self, timeline: &mut Timeline) -> bool {
         let Network { background, line, .. } = &mut self.network;
         let outputs = timeline.with_held_clock(|timeline| background.poll(line, timeline));
-        self.branches.extend(background.clients.take_branches());
         for (id, destination, output) in outputs {
             self.on_output(id, destination, output);
         }

@@ -382,8 +382,7 @@ impl Workstation {
             return self.usage("rewind 30s");
         };
         let target = self.now.saturating_sub(span);
-        timeline.seek(target.max(earliest));
-        self.branches.extend(timeline.drop_later_actions());
+        timeline.rewind_to(target.max(earliest));
         let time = format_timestamp(self.lang, timeline.run().now());
         self.note(&ShellText::Rewound.fill(self.lang, &[("at", time)]));
         let undone = timeline.run().now()..self.now;

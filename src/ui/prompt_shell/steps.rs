@@ -73,9 +73,7 @@ impl Workstation {
             Err(_) => return Err(fail(2, ShellText::StepReadsFile.text(self.lang))),
         };
         let miss = timeline.run().describe_missing_target(&action.action, self.lang);
-        let (branch, rejection) =
-            timeline.act_and_foresee_rejection(UserAction { objects, ..action });
-        self.branches.extend(branch);
+        let rejection = timeline.act_and_foresee_rejection(UserAction { objects, ..action });
         if let Some(error) = rejection {
             return Err(fail(1, &error));
         }

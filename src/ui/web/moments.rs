@@ -209,6 +209,12 @@ impl BrowserHost {
         true
     }
 
+    /// The current branch as a scenario.
+    fn current_text(&self) -> Option<String> {
+        let session = self.app.live_session()?;
+        session.text(session.current_number())
+    }
+
     fn link_to_cursor(&self) -> Result<RunLink, WebMessage> {
         let branch = self.app.current_branch().ok_or(WebMessage::NoRun)?;
         let (timeline, sources) = (branch.timeline, self.sources_for_open_run());
@@ -227,7 +233,7 @@ impl BrowserHost {
         let mut steps = Vec::new();
         if actions.iter().any(|(_, action)| !action.objects.is_empty()) {
             // An `apply` step references a file, so the link must embed the full scenario text.
-            let full_text = branch.text.and_then(|text| timeline.known().session_source(text));
+            let full_text = self.current_text();
             (text, is_built_in) =
                 (full_text.and_then(|text| contained(&text)).ok_or(WebMessage::NoText)?, false);
         } else {
@@ -313,12 +319,7 @@ impl BrowserHost {
     pub(crate) fn download_current_branch(&mut self, name: &str) {
         let (lang, name) = (self.lang(), format!("{}.ron", name.trim_end_matches(".ron")));
         let text = self.app.current_branch().ok_or(WebMessage::NoRun).and_then(|branch| {
-            let run = branch.timeline.known();
-            let full_text = |text: &str| match run.actions().is_empty() {
-                true => Some(run.with_trial_times(text)),
-                false => run.session_source(text),
-            };
-            let text = branch.text.and_then(full_text).ok_or(WebMessage::NoText)?;
+            let text = self.current_text().ok_or(WebMessage::NoText)?;
             inline_files(&text, branch.name, &self.sources_for_open_run()).ok_or(WebMessage::NoText)
         });
         match text {

@@ -76,10 +76,4 @@ impl Run {
             with_step_time(&text, step, run.step_time(number)).unwrap_or(text)
         })
     }
-
-    /// The scenario source of the session: this run's `source` with the user's actions and the trial times.
-    #[doc(hidden)]
-    pub fn session_source(&self, source: &str) -> Option<String> {
-        self.actions.written_into(&self.with_trial_times(source))
-    }
 }

@@ -3,14 +3,13 @@
 //! Journals and scripts share one file format. Invariant: the format can express only API requests and
 //! elapsed time.
 
-use std::fmt::Write as _;
 use std::sync::OnceLock;
 
 use serde::Deserialize;
 
 use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
 use crate::observe::FactKind;
-use crate::runner::{Run, UserAction, compact_steps};
+use crate::runner::Run;
 use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::load::{parse_action, parse_action_with_objects};
@@ -270,33 +269,6 @@ pub fn strip_trailing_clock_line(journal: &str) -> &str {
     let text = journal.trim_end();
     let parts = text.rsplit_once('\n').filter(|(_, last)| last.starts_with("at "));
     parts.map_or(text, |(before, _)| before)
-}
-
-/// Appends the API requests in `actions` to a journal and advances its time from `clock` to `now`.
-pub fn append_requests<'a>(
-    journal: &str,
-    command: &str,
-    actions: impl Iterator<Item = (SimTime, &'a UserAction)>,
-    (mut clock, now): (SimTime, SimTime),
-) -> String {
-    let mut text = format!("{}\n", strip_trailing_clock_line(journal));
-    let mut at = |moment: SimTime| {
-        clock = clock.max(moment).min(MAX_TIME);
-        let time = format!("{}.{:09}", clock.as_secs(), clock.as_nanos() % 1_000_000_000);
-        format!("at {}s\n", time.trim_end_matches('0').trim_end_matches('.'))
-    };
-    let writes = actions.filter(|(_, entry)| matches!(entry.action, Action::Request(_)));
-    let writes = compact_steps(writes.map(|(moment, entry)| (moment, entry.words.as_str())));
-    // A background loop may have sent requests before the command was typed.
-    let first_of_command = writes.iter().position(|(_, words)| count_requests(words) == 1);
-    for (index, (moment, words)) in writes.iter().enumerate() {
-        // Writing to a String cannot fail.
-        if index == first_of_command.unwrap_or(0) && !command.is_empty() {
-            let _ = writeln!(text, "\n# {}", command.replace(char::is_control, " "));
-        }
-        let _ = writeln!(text, "{}{words}", at(*moment));
-    }
-    text + &at(now)
 }
 
 /// The number of requests that a `request` line sends.

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `exercise_schema` | the schema of `exercise.ron` |
 //! | `exercise_translation` | the English translation of an exercise |
-//! | `exercise_files` `incident_journal` | the learner's manifests; the commands recorded in an incident |
+//! | `exercise_files` `incident_journal` `journal_recorder` | the learner's manifests; the commands recorded in an incident |
 //! | `learner_answers` `typed_answers` | the learner's answers; parsing of units and choices |
 //! | `exercise_revision` | whether an exercise has changed since a learner began it |
 //! | `exercise_author_checks` `solution_variants` | exercise validation; almost correct solutions |
@@ -15,6 +15,7 @@ pub mod exercise_revision;
 pub mod exercise_schema;
 pub mod exercise_translation;
 pub mod incident_journal;
+pub mod journal_recorder;
 pub mod learner_answers;
 pub mod solution_variants;
 pub mod typed_answers;

@@ -7,7 +7,7 @@ use clap::{Arg, ArgMatches, value_parser};
 use prova_http_server::Kubeconfig;
 use serde_json::json;
 
-use crate::runner::Timeline;
+use crate::runner::Session;
 use crate::scenario::load::classify_manifest_name;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
@@ -20,7 +20,7 @@ use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::scenario_paths::expand_home;
 use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
-use crate::cli::serving::save_as_scenario::{ServedSession, newest_session};
+use crate::cli::serving::save_as_scenario::{begin_session, newest_session};
 use crate::cli::serving::served_namespace::NamespaceWatch;
 use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shutdown_signals::catch_signals;
@@ -77,27 +77,26 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     let resumed = session_to_resume(matches, ServeCommandText::NoSession.text(lang), screen)?;
     let files =
         resumed.clone().map_or_else(|| shared_options::input_paths(matches), |file| vec![file]);
-    let (prepared, mut timeline) = boot_served_cluster::load_timeline(&files, matches, screen)?;
-    let session = ServedSession::new(&prepared);
+    let (prepared, timeline) = boot_served_cluster::load_timeline(&files, matches, screen)?;
+    let mut session = begin_session(&prepared, timeline);
     let save = shared_options::string_value(matches, "save").map(|name| expand_home(&name));
-    let mut recorder =
-        SessionRecorder::create(&session, &timeline, save, resumed.as_deref(), screen)?;
+    let mut recorder = SessionRecorder::create(&session, save, resumed.as_deref(), screen)?;
     recorder.iter_mut().for_each(SessionRecorder::remember_name);
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
     if let Some(file) = resumed {
         let now = prepared.plan.resume_time();
         let args = [("file", file), ("now", number_format::format_timestamp(lang, now))];
         screen.print_info(&ServeCommandText::Resumed.fill(lang, &args));
-        timeline.seek(now);
+        session.timeline_mut().seek(now);
     } else {
-        boot_served_cluster::boot_cluster(&mut timeline);
+        boot_served_cluster::boot_cluster(session.timeline_mut());
     }
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
     let clock = PacingClock::new(speed, matches.get_flag("paused"));
     let port = matches.get_one::<u16>("port").copied().unwrap_or(0);
     let (mut server, config) =
-        TimelineServer::start(port, &timeline, clock, session).map_err(|error| {
+        TimelineServer::start(port, session.timeline(), clock).map_err(|error| {
             let args = [("port", port.to_string()), ("reason", describe_io_error(&error, lang))];
             report_failure(screen, &ServeCommandText::CannotListen.fill(lang, &args), CliExit::Io)
         })?;
@@ -111,16 +110,16 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     let mut namespace = NamespaceWatch::new(path);
     while !shutdown.load(Ordering::SeqCst) {
         server.wait();
-        namespace.poll(&mut server, &mut timeline);
-        server.clock.tick(&mut timeline);
-        server.poll(&mut timeline);
+        namespace.poll(&mut session);
+        server.clock.tick(session.timeline_mut());
+        server.poll(&mut session);
         if let Some(warning) = server.recorder.as_mut().and_then(SessionRecorder::take_warning) {
             screen.error(&warning);
         }
     }
-    let exit = save_on_exit(server, &timeline, screen);
+    let exit = save_on_exit(server, &session, screen);
     // The process is about to exit, and dropping a large cluster would take seconds.
-    std::mem::forget(timeline);
+    std::mem::forget(session);
     Ok(exit)
 }
 
@@ -164,12 +163,10 @@ fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &
 }
 
 /// Completes the session's files and reports them on stderr.
-fn save_on_exit(
-    mut server: TimelineServer,
-    timeline: &Timeline,
-    screen: &mut CliScreen,
-) -> CliExit {
+fn save_on_exit(mut server: TimelineServer, session: &Session, screen: &mut CliScreen) -> CliExit {
     let recorder = server.recorder.take().unwrap_or_else(|| SessionRecorder::new(screen.lang));
-    let recorded = recorder.finish(&server.into_session(), timeline, timeline.known(), screen);
+    // Close the port and every connection first, because finishing the files can take seconds.
+    drop(server);
+    let recorded = recorder.finish(session, screen);
     recorded.failure.unwrap_or(CliExit::Success)
 }

@@ -25,7 +25,7 @@ use crate::cli::serving::boot_served_cluster::{
     boot_cluster, load_timeline, report_failure, scenario_args,
 };
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
-use crate::cli::serving::save_as_scenario::{ServedSession, newest_session};
+use crate::cli::serving::save_as_scenario::{begin_session, newest_session};
 use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shell_driver::{ShellDriver, exit_with};
 use crate::cli::serving::shutdown_signals::{catch_signals, interruptible_reader};
@@ -104,14 +104,14 @@ fn open_shell(
 ) -> Result<ShellDriver, CliExit> {
     let files =
         resumed.map_or_else(|| shared_options::input_paths(matches), |file| vec![file.to_owned()]);
-    let (prepared, mut timeline) = load_timeline(&files, matches, screen)?;
-    let session = ServedSession::new(&prepared);
+    let (prepared, timeline) = load_timeline(&files, matches, screen)?;
+    let mut session = begin_session(&prepared, timeline);
     let save = requested_file(matches);
     // A piped script can be run again, so its session is saved only with `--save`.
     let is_typed = stdin().is_terminal();
     let mut recorder = None;
     if is_typed || save.is_some() {
-        recorder = SessionRecorder::create(&session, &timeline, save, resumed, screen)?;
+        recorder = SessionRecorder::create(&session, save, resumed, screen)?;
     }
     recorder.iter_mut().for_each(SessionRecorder::use_shell_commands);
     if is_typed {
@@ -119,25 +119,26 @@ fn open_shell(
     }
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
 
-    let at = matches.get_one::<Span>("at").map(|at| time_after(&timeline, *at));
+    let timeline = session.timeline_mut();
+    let at = matches.get_one::<Span>("at").map(|at| time_after(timeline, *at));
     let start = at.or(resumed.map(|_| prepared.plan.resume_time()));
-    boot_cluster(&mut timeline);
+    boot_cluster(timeline);
     let booted = timeline.run().now();
-    timeline.seek(start.unwrap_or(booted));
+    timeline.rewind_to(start.unwrap_or(booted));
 
     let mut workstation = Workstation::new(screen.lang, None, is_interactive);
     workstation.earliest_time = Some(booted.min(timeline.run().now()));
     if let Some(kubeconfig) = &prepared.plan.kubeconfig {
         workstation.restore_kubeconfig(kubeconfig);
     }
-    Ok(ShellDriver { session: Some(session), recorder, ..ShellDriver::new(workstation, timeline) })
+    Ok(ShellDriver::new(workstation, session, recorder))
 }
 
 /// Says which session this is, so that nobody takes an empty cluster for lost work.
 fn greet(shell: &ShellDriver, resumed: Option<&str>, screen: &mut CliScreen) {
     let lang = screen.lang;
     if let Some(file) = resumed {
-        let now = format_timestamp(lang, shell.timeline.run().now());
+        let now = format_timestamp(lang, shell.timeline().run().now());
         screen.print_info(&ServeCommandText::Resumed.fill(lang, &[("file", file), ("now", &now)]));
     } else if let Some(file) = newest_session() {
         screen.print_info(&ShellText::EarlierSession.fill(lang, &[("file", file)]));

@@ -11,10 +11,11 @@ use crate::course::embedded_assets::WorkspaceSources;
 use crate::course::incident_journal::{
     self, COMMAND_DURATION, MAX_TIME, strip_trailing_clock_line,
 };
+use crate::course::journal_recorder::JournalRecorder;
 use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::kernel::{SimTime, Span};
 use crate::prompt_shell::{Status, Workstation, join_words};
-use crate::runner::{RunOptions, Timeline};
+use crate::runner::{RunOptions, Session, Timeline};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::incidents::IncidentText;
@@ -32,9 +33,7 @@ use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
 use crate::cli::serving::shell_driver::ShellDriver;
-use crate::cli::serving::{
-    TimelineServer, kubeconfig_location, save_as_scenario, shutdown_signals,
-};
+use crate::cli::serving::{TimelineServer, kubeconfig_location, shutdown_signals};
 use crate::cli::workspace_root::{current_subfolder, locate};
 
 /// The timeout of one command, in simulated time.
@@ -47,10 +46,7 @@ pub(crate) struct ExerciseCluster {
     /// The command line that the shell is running. It is written to the journal as a comment.
     command: String,
     journal: String,
-    /// The simulated time that is recorded in the journal.
-    clock: SimTime,
-    /// How many of the timeline's actions are in the journal.
-    recorded: usize,
+    recorder: JournalRecorder,
 }
 
 impl ExerciseCluster {
@@ -87,14 +83,13 @@ impl ExerciseCluster {
             .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
         let workstation = Workstation::new(lang, Some(exercise), is_interactive);
-        let shell = ShellDriver::new(workstation, timeline);
+        let shell = ShellDriver::for_exercise(workstation, timeline);
         Ok(ExerciseCluster {
             exercise: exercise.clone(),
             shell,
             command: String::new(),
             journal,
-            clock,
-            recorded: 0,
+            recorder: JournalRecorder::starting_at(clock),
         })
     }
 
@@ -132,7 +127,7 @@ impl ExerciseCluster {
             None => self.shell.workstation.end_input(),
         }
         let status = self.shell.run_until_input(COMMAND_TIMEOUT, shutdown, screen);
-        if !self.is_reading() || self.shell.timeline.actions().len() > self.recorded {
+        if !self.is_reading() || self.recorder.lacks_actions(self.shell.timeline()) {
             self.finish_command(screen)?;
         }
         if self.is_reading() && stdin().is_terminal() {
@@ -160,7 +155,7 @@ impl ExerciseCluster {
     ///
     /// Errors: the exit code, after reporting that the limit was reached.
     fn check_time_limit(&self, screen: &mut CliScreen) -> Result<(), CliExit> {
-        if self.clock < MAX_TIME {
+        if self.recorder.clock() < MAX_TIME {
             return Ok(());
         }
         let text = incident_journal::time_limit_message(screen.lang);
@@ -169,7 +164,7 @@ impl ExerciseCluster {
 
     /// Advances the clock by the simulated typing time, and records the command.
     fn finish_command(&mut self, screen: &mut CliScreen) -> Result<bool, CliExit> {
-        let (command, timeline) = (std::mem::take(&mut self.command), &mut self.shell.timeline);
+        let (command, timeline) = (std::mem::take(&mut self.command), self.shell.timeline_mut());
         if command
             .split_whitespace()
             .next()
@@ -177,8 +172,7 @@ impl ExerciseCluster {
         {
             timeline.seek(time_after(timeline, COMMAND_DURATION));
         }
-        let is_unchanged =
-            timeline.run().now() == self.clock && timeline.actions().len() == self.recorded;
+        let is_unchanged = self.recorder.is_current(timeline);
         Ok(is_unchanged || self.update_journal(&command, screen)?)
     }
 
@@ -190,11 +184,7 @@ impl ExerciseCluster {
         if self.exercise.incident.is_none() {
             return Ok(true);
         }
-        let (actions, now) = (self.shell.timeline.actions(), self.shell.timeline.run().now());
-        let new = actions.iter_from(self.recorded);
-        let text =
-            incident_journal::append_requests(&self.journal, command, new, (self.clock, now));
-        (self.clock, self.recorded) = (self.clock.max(now), actions.len());
+        let text = self.recorder.record(&self.journal, command, self.shell.timeline());
         let file = self.exercise.desk_file();
         let unsaved = save_journal(&file, &self.journal, &text);
         let Some(copy) =
@@ -269,24 +259,21 @@ pub(crate) fn run_command(
 ///
 /// Errors: the exit code, after reporting a server or file error.
 pub(crate) fn start_incident_server(
-    file: &str,
     timeline: &Timeline,
     screen: &mut CliScreen,
 ) -> Result<TimelineServer, CliExit> {
     let lang = screen.lang;
     let path = kubeconfig_location::resolve_destination(&kubeconfig_location::default_path(), lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
-    let session = save_as_scenario::create_unsavable_session(file, timeline);
     let clock = PacingClock::new(Speed::Times(1), false);
-    let (mut server, config) =
-        TimelineServer::start(0, timeline, clock, session).map_err(|error| {
-            report_failure(
-                screen,
-                &KubectlPromptText::CannotListen
-                    .fill(lang, &[("reason", describe_io_error(&error, lang))]),
-                CliExit::Io,
-            )
-        })?;
+    let (mut server, config) = TimelineServer::start(0, timeline, clock).map_err(|error| {
+        report_failure(
+            screen,
+            &KubectlPromptText::CannotListen
+                .fill(lang, &[("reason", describe_io_error(&error, lang))]),
+            CliExit::Io,
+        )
+    })?;
     server.is_incident = true;
     kubeconfig_location::write(&path, &config, lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
@@ -297,10 +284,11 @@ pub(crate) fn start_incident_server(
 
 impl TimelineServer {
     /// Advances the clock and answers the waiting requests. `recorded` is the time at which the journal ends.
-    pub(crate) fn serve_incident_slice(&mut self, timeline: &mut Timeline, recorded: SimTime) {
+    pub(crate) fn serve_incident_slice(&mut self, session: &mut Session, recorded: SimTime) {
         self.wait();
-        self.clock.tick(timeline);
-        self.poll(timeline);
+        self.clock.tick(session.timeline_mut());
+        self.poll(session);
+        let timeline = session.timeline_mut();
         // Rewinding the clock must not undo recorded actions.
         if timeline.run().now() < recorded {
             timeline.seek(recorded);
@@ -322,12 +310,11 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
     }
     let mut cluster = ExerciseCluster::open(exercise, false, screen)?;
     let shutdown = shutdown_signals::catch_signals();
-    let mut server = start_incident_server(&exercise.desk_file(), &cluster.shell.timeline, screen)?;
+    let mut server = start_incident_server(cluster.shell.timeline(), screen)?;
     screen.print_info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
-        server.serve_incident_slice(&mut cluster.shell.timeline, cluster.clock);
-        let timeline = &cluster.shell.timeline;
-        if timeline.actions().is_save_due(cluster.recorded, timeline.run().now())
+        server.serve_incident_slice(&mut cluster.shell.session, cluster.recorder.clock());
+        if cluster.recorder.is_due(cluster.shell.timeline())
             && !cluster.update_journal("", screen)?
         {
             return Err(CliExit::Io);

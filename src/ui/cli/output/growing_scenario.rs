@@ -11,6 +11,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::kernel::SimTime;
+use crate::runner::format_time_field;
 use crate::scenario::insert_source_entry::{field_span, with_field};
 
 /// The fields that are updated in place.
@@ -38,11 +39,6 @@ pub(crate) struct GrowingScenario {
     /// The position of the value of each of [`TIME_FIELDS`] that the file has.
     time_offsets: [Option<usize>; 2],
     blank: Range<usize>,
-}
-
-/// Formats an end time as the value of a scenario's `until` field.
-pub(crate) fn format_until(end: SimTime) -> String {
-    format!("\"{}\"", end.since(SimTime::ZERO))
 }
 
 impl GrowingScenario {
@@ -100,7 +96,7 @@ impl GrowingScenario {
     /// Errors: the file lacks a field that is needed, or an I/O error.
     pub(crate) fn set_times(&mut self, times: SessionTimes) -> io::Result<()> {
         let SessionTimes { end, clock } = times;
-        let padded = |time: SimTime| format!("{:TIME_BYTES$}", format_until(time));
+        let padded = |time: SimTime| format!("{:TIME_BYTES$}", format_time_field(time));
         let [until_offset, clock_offset] = self.time_offsets;
         self.write_at(until_offset.ok_or(ErrorKind::InvalidData)?, &padded(end))?;
         match clock_offset {

@@ -32,7 +32,7 @@ const MAX_APPENDED_LOOP_STEPS: usize = 60;
 pub(crate) type Store<'a> = &'a mut dyn FnMut(&str, &str, WriteFile) -> io::Result<()>;
 
 /// A front end's session, together with its rules for naming files.
-pub(crate) trait Session {
+pub(crate) trait StoredSession {
     fn state(&self) -> SessionState<'_>;
 
     /// Renders the session as a scenario for `file`.
@@ -128,7 +128,7 @@ pub(crate) struct SessionWriter {
 
 impl SessionWriter {
     /// Writes the changes since the last call. Returns the warning for the first failure of a series.
-    pub(crate) fn update(&mut self, session: &mut dyn Session, lang: Lang) -> Option<String> {
+    pub(crate) fn update(&mut self, session: &mut dyn StoredSession, lang: Lang) -> Option<String> {
         if !self.is_write_due(&session.state()) {
             return None;
         }
@@ -150,7 +150,7 @@ impl SessionWriter {
     /// Writes the session a last time, without blank space.
     ///
     /// Errors: a localized message.
-    pub(crate) fn finish(&mut self, session: &mut dyn Session) -> Result<(), String> {
+    pub(crate) fn finish(&mut self, session: &mut dyn StoredSession) -> Result<(), String> {
         // Append first: that uses the file's blank space, so it succeeds even on a full disk, where
         // the rewrite below fails.
         let is_saved = self.saved.is_some() && self.write_changes(session).is_ok();
@@ -172,7 +172,7 @@ impl SessionWriter {
     }
 
     /// Saves the session in the system's temporary folder, and returns the file's name.
-    pub(crate) fn write_rescue_copy(&mut self, session: &dyn Session) -> Option<String> {
+    pub(crate) fn write_rescue_copy(&mut self, session: &dyn StoredSession) -> Option<String> {
         self.rescue.write(|file| session.text(file))
     }
 
@@ -196,7 +196,7 @@ impl SessionWriter {
             || self.saved_at.is_none_or(|at| at.elapsed() >= LOOP_DELAY)
     }
 
-    fn write_changes(&mut self, session: &mut dyn Session) -> Result<(), String> {
+    fn write_changes(&mut self, session: &mut dyn StoredSession) -> Result<(), String> {
         let saved = self.saved.take();
         let _lock = session.lock()?;
         if !saved.is_some_and(|saved| self.append(&saved, &session.state())) {
@@ -234,7 +234,7 @@ impl SessionWriter {
             && steps.iter().all(|step| file.push_step(step).is_ok())
     }
 
-    fn rewrite(&mut self, session: &mut dyn Session) -> Result<(), String> {
+    fn rewrite(&mut self, session: &mut dyn StoredSession) -> Result<(), String> {
         let mut written = None;
         session.rewrite(self.file.as_ref(), &mut |name, text, write| {
             written = Some(GrowingScenario::write(Path::new(name), text, write)?);

@@ -4,14 +4,14 @@ use prova_apimachinery::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
-use crate::runner::Timeline;
+use crate::runner::{Session, Timeline};
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::TimelineServer;
 use super::real_time_pacing::{Speed, advance_one_slice, time_after};
-use super::save_as_scenario::SavedScenarioFile;
+use super::save_as_scenario::{SavedScenarioFile, save_session};
 
 /// The base path of the clock endpoints.
 pub(crate) const CLOCK_PATH: &str = "/prova/v1/clock";
@@ -36,7 +36,7 @@ impl TimelineServer {
         &mut self,
         id: u64,
         request: &Request,
-        timeline: &mut Timeline,
+        session: &mut Session,
     ) {
         let body = if request.body.is_empty() { b"{}".as_slice() } else { &request.body };
         let response = self.authorize(request).and_then(|()| {
@@ -44,8 +44,8 @@ impl TimelineServer {
                 .map_err(|error| bad_request(format!("the body is not JSON: {error}")))?;
             let lang = body.get("lang").and_then(Value::as_str).and_then(Lang::from_code);
             let lang = lang.unwrap_or(Lang::En);
-            let command = Self::parse_command(request, &body, timeline, lang)?;
-            self.execute(id, command, timeline, lang)
+            let command = Self::parse_command(request, &body, session.timeline(), lang)?;
+            self.execute(id, command, session, lang)
         });
         if let Ok(Some(response)) | Err(response) = response {
             self.server.respond(id, response);
@@ -112,7 +112,7 @@ impl TimelineServer {
         &mut self,
         id: u64,
         command: ClockRequest,
-        timeline: &mut Timeline,
+        session: &mut Session,
         lang: Lang,
     ) -> Result<Option<Response>, Response> {
         if matches!(command, ClockRequest::Pause | ClockRequest::Goto(_))
@@ -128,31 +128,36 @@ impl TimelineServer {
                 self.clock.is_paused = false;
                 self.clock.speed = speed.unwrap_or(self.clock.speed);
             }
-            ClockRequest::Goto(at) if at >= timeline.run().now() => {
+            ClockRequest::Goto(at) if at >= session.timeline().run().now() => {
                 self.jump = Some((id, at));
                 return Ok(None);
             }
             // Rewind in one step, so that no client sees the checkpoint from which the run is replayed.
             ClockRequest::Goto(at) => {
-                timeline.seek(at);
-                self.on_rewind(timeline);
+                session.timeline_mut().seek(at);
+                self.on_rewind(session.timeline());
             }
-            ClockRequest::Do(step) => return self.do_step(id, &step, timeline, lang),
+            ClockRequest::Do(step) => return self.do_step(id, &step, session, lang),
             ClockRequest::Save(file) => {
-                let saved = self.session.save(timeline, &file, lang);
+                // The dashboard and an incident store their sessions themselves.
+                let saved = match self.recorder {
+                    Some(_) => save_session(session, &file, lang),
+                    None => Err(ServeCommandText::Unsavable.text(lang).to_owned()),
+                };
                 let saved = saved.map_err(|error| Response::failure(409, "Conflict", &error))?;
                 let files: Vec<Value> = saved.iter().map(SavedScenarioFile::to_json).collect();
                 let body = json!({"schema": "prova.saved/1", "files": files});
                 return Ok(Some(Response::json(200, &body)));
             }
         }
-        Ok(Some(Response::json(200, &self.status(timeline))))
+        Ok(Some(Response::json(200, &self.status(session))))
     }
 
     /// Advances the simulation toward the requested time for one time slice. Watch clients receive all
     /// intermediate events.
-    pub(super) fn continue_jump(&mut self, timeline: &mut Timeline) {
+    pub(super) fn continue_jump(&mut self, session: &mut Session) {
         let Some((id, goal)) = self.jump else { return };
+        let timeline = session.timeline_mut();
         let before = timeline.run().now();
         let is_reached = advance_one_slice(timeline, goal);
         if timeline.run().now() != before {
@@ -160,15 +165,16 @@ impl TimelineServer {
         }
         if is_reached {
             self.jump = None;
-            let status = Response::json(200, &self.status(timeline));
+            let status = Response::json(200, &self.status(session));
             self.server.respond(id, status);
         }
     }
 
     /// Invariant: when a client receives this response, the state of the API port (open or closed) matches
     /// the reported time.
-    pub(super) fn status(&mut self, timeline: &Timeline) -> Value {
-        self.record(timeline);
+    pub(super) fn status(&mut self, session: &Session) -> Value {
+        self.record(session);
+        let timeline = session.timeline();
         self.sync_listening_state(timeline);
         let now = timeline.run().now();
         json!({
@@ -178,7 +184,7 @@ impl TimelineServer {
             "paused": self.clock.is_paused,
             "speed": self.clock.speed.to_string(),
             "steps": timeline.actions().len(),
-            "branches": self.session.branches.len(),
+            "branches": session.left_branches().count(),
             "digest": timeline.run().sim().digest().to_string(),
         })
     }

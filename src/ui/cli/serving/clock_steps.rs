@@ -5,7 +5,7 @@ use prova_apimachinery::message::Response;
 
 use crate::kernel::{SimTime, Span};
 use crate::prompt_shell::{kubectl_text, parse_typed_step};
-use crate::runner::{KubectlProgress, KubectlSession, Timeline, UserAction};
+use crate::runner::{KubectlProgress, KubectlSession, Session, Timeline, UserAction};
 use crate::scenario::inline_manifests::inline_step;
 use crate::scenario::load::{parse_action, parse_action_with_objects};
 use crate::scenario::schema::ManifestSource;
@@ -73,11 +73,12 @@ impl TimelineServer {
         &mut self,
         id: u64,
         step: &str,
-        timeline: &mut Timeline,
+        session: &mut Session,
         lang: Lang,
     ) -> Result<Option<Response>, Response> {
-        let action = self.parse_step(step, timeline, lang).map_err(bad_request)?;
+        let action = self.parse_step(step, session, lang).map_err(bad_request)?;
         if let Action::Kubectl(kubectl) = &action.action {
+            let timeline = session.timeline();
             let args = prova_kubectl::split_shell_words(&kubectl.command.value);
             let args = args.map_err(bad_request)?;
             let mut session = KubectlSession::new(&args).map_err(bad_request)?;
@@ -97,21 +98,19 @@ impl TimelineServer {
         if self.is_incident {
             return Err(bad_request(ServeCommandText::OnlyKubectl.text(lang).to_owned()));
         }
-        let (abandoned, rejection) = timeline.act_and_foresee_rejection(action);
-        abandoned.iter().for_each(|branch| self.session.keep_branch(branch));
-        let status = self.status(timeline);
+        let (rejection, outcome) =
+            session.write(|timeline| timeline.act_and_foresee_rejection(action));
+        self.outcome = self.outcome.max(outcome);
+        let status = self.status(session);
         rejection.map_or(Ok(Some(Response::json(200, &status))), |error| Err(step_failed(&error)))
     }
 
     /// Parses a step, validates it against the current cluster, and inlines the manifest that it refers to.
-    fn parse_step(
-        &self,
-        step: &str,
-        timeline: &Timeline,
-        lang: Lang,
-    ) -> Result<UserAction, String> {
-        let step = &parse_typed_step(step, timeline.run(), lang)?.words;
-        let (scenario, disk) = (self.session.name(), InputSources::new(lang));
+    fn parse_step(&self, step: &str, session: &Session, lang: Lang) -> Result<UserAction, String> {
+        let step = &parse_typed_step(step, session.timeline().run(), lang)?.words;
+        // An incident has no scenario file, so its paths start in the current folder.
+        let scenario = if self.is_incident { "" } else { session.path() };
+        let disk = InputSources::new(lang);
         let (action, objects) = parse_action_with_objects(step, scenario, &disk, lang)?;
         let step = inline_step(
             step,
@@ -124,19 +123,15 @@ impl TimelineServer {
 
     /// Sends the responses for the kubectl commands that have exited. If other commands are still running and
     /// the clock is paused, advances the clock so that they can finish, as is done for a write request.
-    pub(super) fn continue_commands(&mut self, timeline: &mut Timeline) {
+    pub(super) fn continue_commands(&mut self, session: &mut Session) {
         for (id, mut command) in std::mem::take(&mut self.commands) {
-            let outcome = command.poll(timeline);
-            command
-                .session
-                .take_branches()
-                .iter()
-                .for_each(|branch| self.session.keep_branch(branch));
+            let (outcome, written) = session.write(|timeline| command.poll(timeline));
+            self.outcome = self.outcome.max(written);
             let Some(outcome) = outcome else {
                 self.commands.insert(id, command);
                 continue;
             };
-            let mut status = self.status(timeline);
+            let mut status = self.status(session);
             let response = outcome.map(|output| {
                 status["output"] = output.into();
                 Response::json(200, &status)
@@ -144,6 +139,7 @@ impl TimelineServer {
             self.server.respond(id, response.unwrap_or_else(|error| step_failed(&error)));
         }
         if self.clock.is_paused && !self.commands.is_empty() {
+            let timeline = session.timeline_mut();
             let goal = time_after(timeline, POLL_INTERVAL);
             advance_one_slice(timeline, goal);
             self.update_time_offset(timeline);

@@ -1,5 +1,5 @@
-//! Exposes a simulated cluster to Kubernetes clients. Any front end that owns a timeline (a simulation run
-//! that can be rewound) can use this module.
+//! Exposes a simulated cluster to Kubernetes clients. Any front end that owns a session
+//! can use this module.
 //!
 //! In a loop, the front end calls [`TimelineServer::wait`], advances the clock (for example with
 //! [`PacingClock::tick`]) and calls [`TimelineServer::poll`].
@@ -39,11 +39,10 @@ use prova_http_server::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
 use crate::prompt_shell::separate_exec;
-use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
+use crate::runner::{ClientOutput, OpenClientRequests, Session, Timeline, WriteOutcome};
 
 use clock_steps::RunningCommand;
 use real_time_pacing::PacingClock;
-use save_as_scenario::ServedSession;
 use session_recorder::SessionRecorder;
 
 /// Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
@@ -67,7 +66,8 @@ pub(super) struct TimelineServer {
     pub(super) is_incident: bool,
     /// The running kubectl commands of `prova clock do`, by request ID.
     commands: BTreeMap<u64, RunningCommand>,
-    session: ServedSession,
+    /// What the clients have done to the session during the present poll.
+    outcome: WriteOutcome,
     server: HttpServer,
     clients: OpenClientRequests,
     administrator: String,
@@ -98,7 +98,6 @@ impl TimelineServer {
         port: u16,
         timeline: &Timeline,
         clock: PacingClock,
-        session: ServedSession,
     ) -> std::io::Result<(TimelineServer, Kubeconfig)> {
         let users = prova_rest_api::kubeconfig_users(timeline.run().plan());
         let (server, kubeconfig) = HttpServer::start_https(port, &users)?;
@@ -107,7 +106,7 @@ impl TimelineServer {
             recorder: None,
             is_incident: false,
             commands: BTreeMap::new(),
-            session,
+            outcome: WriteOutcome::Unchanged,
             server,
             clients: OpenClientRequests::default(),
             administrator: users.into_iter().next().unwrap_or_default(),
@@ -139,22 +138,23 @@ impl TimelineServer {
     }
 
     /// Accepts new requests and sends the responses that are ready, without blocking.
-    pub(super) fn poll(&mut self, timeline: &mut Timeline) {
+    pub(super) fn poll(&mut self, session: &mut Session) -> WriteOutcome {
         if !self.clock.is_paused {
-            self.update_time_offset(timeline);
+            self.update_time_offset(session.timeline());
         }
         for _ in 0..MAX_EVENTS_PER_POLL {
             match self.woken_by.take().or_else(|| self.server.wait_for_event(Duration::ZERO)) {
-                Some(ServerEvent::Request(id, request)) => self.accept(id, *request, timeline),
+                Some(ServerEvent::Request(id, request)) => self.accept(id, *request, session),
                 Some(ServerEvent::Closed(id)) => self.cancel(id),
                 None => break,
             }
         }
-        self.continue_jump(timeline);
-        self.continue_commands(timeline);
-        self.send_responses(timeline);
-        self.sync_listening_state(timeline);
+        self.continue_jump(session);
+        self.continue_commands(session);
+        self.send_responses(session);
+        self.sync_listening_state(session.timeline());
         self.expire_requests();
+        std::mem::take(&mut self.outcome)
     }
 
     /// Must be called after the timeline is rewound or switches to another branch.
@@ -164,15 +164,11 @@ impl TimelineServer {
         self.update_time_offset(timeline);
     }
 
-    /// Closes the port and every connection.
-    pub(super) fn into_session(self) -> ServedSession {
-        self.session
-    }
-
-    fn accept(&mut self, id: u64, request: Request, timeline: &mut Timeline) {
+    fn accept(&mut self, id: u64, request: Request, session: &mut Session) {
         if request.target.starts_with(CONTROL_PREFIX) {
-            return self.handle_control_request(id, &request, timeline);
+            return self.handle_control_request(id, &request, session);
         }
+        let timeline = session.timeline_mut();
         if is_read_only_exec(&request, timeline) {
             separate_exec(&mut self.last_exec_at, timeline);
         }
@@ -189,13 +185,11 @@ impl TimelineServer {
         self.jump.take_if(|(waiting, _)| *waiting == id);
     }
 
-    fn send_responses(&mut self, timeline: &mut Timeline) {
+    fn send_responses(&mut self, session: &mut Session) {
         let is_paused = self.clock.is_paused && self.jump.is_none();
-        let outputs = self.clients.poll(timeline, is_paused);
-        for branch in self.clients.take_branches() {
-            self.session.keep_branch(&branch);
-        }
-        self.record(timeline);
+        let (outputs, outcome) = session.write(|timeline| self.clients.poll(timeline, is_paused));
+        self.outcome = self.outcome.max(outcome);
+        self.record(session);
         for (id, output) in outputs {
             if !matches!(output, ClientOutput::Head(_) | ClientOutput::Data(_)) {
                 self.open.remove(&id);
@@ -213,9 +207,9 @@ impl TimelineServer {
         }
     }
 
-    fn record(&mut self, timeline: &Timeline) {
+    fn record(&mut self, session: &Session) {
         if let Some(recorder) = &mut self.recorder {
-            recorder.record(&self.session, timeline.known());
+            recorder.record(session);
         }
     }
 

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use std::time::SystemTime;
 
 use crate::prompt_shell::{Workstation, join_words};
-use crate::runner::Timeline;
+use crate::runner::Session;
 use crate::ui_texts::Lang;
 
-use super::{TimelineServer, kubeconfig_location};
+use super::kubeconfig_location;
 
 #[derive(Debug)]
 pub(crate) struct NamespaceWatch {
@@ -23,8 +23,8 @@ impl NamespaceWatch {
         NamespaceWatch { kubeconfig, modified: None, namespace: String::new() }
     }
 
-    /// Passes a change of the namespace to the server's session.
-    pub(crate) fn poll(&mut self, server: &mut TimelineServer, timeline: &mut Timeline) {
+    /// Passes a change of the namespace to the session.
+    pub(crate) fn poll(&mut self, session: &mut Session) {
         let modified = self.kubeconfig.metadata().and_then(|file| file.modified()).ok();
         if modified == self.modified {
             return;
@@ -44,8 +44,8 @@ impl NamespaceWatch {
         shell.enter_line(&join_words(
             &["config", "set-context", "--current", &flag].map(str::to_owned),
         ));
-        shell.poll(timeline);
-        server.session.set_kubeconfig(shell.kubeconfig(), timeline.run());
+        session.write(|timeline| shell.poll(timeline));
+        session.set_kubeconfig(shell.kubeconfig());
         self.namespace = namespace;
     }
 }

@@ -5,19 +5,22 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::runner::{Run, Timeline};
+use crate::runner::Session;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::boot_served_cluster::report_failure;
 use super::save_as_scenario::{
-    SavedScenarioFile, ServedSession, branch_name, remember_named_session,
+    SavedScenarioFile, branch_name, check_can_save, create_file, describe_files, left_branches,
+    remember_named_session, save_session, scenario_text, unused_name,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::growing_scenario::{GrowingScenario, SessionTimes};
-use crate::cli::output::session_writer::{Revision, Session, SessionState, SessionWriter, Store};
+use crate::cli::output::session_writer::{
+    Revision, SessionState, SessionWriter, Store, StoredSession,
+};
 use crate::cli::output::{atomic_write, private_files};
 
 #[derive(Debug, Default)]
@@ -67,8 +70,7 @@ impl SessionRecorder {
     ///
     /// Errors: the exit code, after printing the error.
     pub(crate) fn create(
-        session: &ServedSession,
-        timeline: &Timeline,
+        session: &Session,
         save: Option<String>,
         resumed: Option<&str>,
         screen: &mut CliScreen,
@@ -78,8 +80,8 @@ impl SessionRecorder {
             .as_deref()
             .zip(resumed)
             .is_some_and(|(save, resumed)| resolve(save) == resolve(resumed));
-        let name = save.clone().filter(|_| !owns_file).unwrap_or_else(|| session.unused_name());
-        match session.check_can_save(timeline, &name, screen.lang) {
+        let name = save.clone().filter(|_| !owns_file).unwrap_or_else(|| unused_name(session));
+        match check_can_save(session, &name, screen.lang) {
             Ok(()) => Ok(Some(SessionRecorder {
                 names: FileNames { session: save, owns_file, ..FileNames::default() },
                 is_resumed: resumed.is_some(),
@@ -118,22 +120,21 @@ impl SessionRecorder {
         self.writer.end_loop_delay();
     }
 
-    fn has_changes(&self, session: &ServedSession, run: &Run) -> bool {
-        !run.actions().is_empty()
+    fn has_changes(&self, session: &Session) -> bool {
+        !session.timeline().actions().is_empty()
             || self.has_moved_clock
-            || !session.branches.is_empty()
-            || session.kubeconfig.is_some()
+            || session.branch_count() > 1
+            || session.kubeconfig().is_some()
             || self.has_been_changed
     }
 
-    /// Writes the changes since the last call. The session will continue at the time of `run`, which must have
-    /// performed all actions of the current branch.
-    pub(super) fn record(&mut self, session: &ServedSession, run: &Run) {
-        if !self.has_changes(session, run) {
+    /// Writes the changes since the last call.
+    pub(super) fn record(&mut self, session: &Session) {
+        if !self.has_changes(session) {
             return;
         }
         self.has_been_changed = true;
-        let mut named = NamedSession { session, run, names: &mut self.names, lang: self.lang };
+        let mut named = NamedSession { session, names: &mut self.names, lang: self.lang };
         if let Some(warning) = self.writer.update(&mut named, self.lang) {
             self.names.warning = Some(warning);
         }
@@ -141,16 +142,9 @@ impl SessionRecorder {
 
     /// Completes the session's files and reports them on stderr. If its own file cannot be written, the session is
     /// saved under a free name in `.prova`, or else in the system's temporary folder, which may be on another disk.
-    /// `run` is as for [`SessionRecorder::record`].
-    pub(crate) fn finish(
-        mut self,
-        session: &ServedSession,
-        timeline: &Timeline,
-        run: &Run,
-        screen: &mut CliScreen,
-    ) -> RecordedSession {
+    pub(crate) fn finish(mut self, session: &Session, screen: &mut CliScreen) -> RecordedSession {
         let lang = self.lang;
-        let (files, failure) = match self.write_final_files(session, run) {
+        let (files, failure) = match self.write_final_files(session) {
             Ok(files) => {
                 self.take_warning().iter().for_each(|warning| print_stderr(warning));
                 files.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
@@ -160,8 +154,8 @@ impl SessionRecorder {
                 let exit = report_failure(screen, &error, CliExit::Io);
                 let temporary =
                     std::env::temp_dir().join(format!("prova-serve-{}.ron", std::process::id()));
-                let names = [session.unused_name(), temporary.display().to_string()];
-                let files = names.iter().find_map(|file| session.save(timeline, file, lang).ok());
+                let names = [unused_name(session), temporary.display().to_string()];
+                let files = names.iter().find_map(|file| save_session(session, file, lang).ok());
                 files.iter().flatten().for_each(|saved| print_stderr(&saved.text(lang)));
                 (files.unwrap_or_default(), Some(exit))
             }
@@ -175,28 +169,23 @@ impl SessionRecorder {
     /// Writes the final files, unless nothing changed and no file was asked for.
     ///
     /// Errors: a localized message.
-    fn write_final_files(
-        &mut self,
-        session: &ServedSession,
-        run: &Run,
-    ) -> Result<Vec<SavedScenarioFile>, String> {
-        if !self.has_changes(session, run) {
+    fn write_final_files(&mut self, session: &Session) -> Result<Vec<SavedScenarioFile>, String> {
+        if !self.has_changes(session) {
             // An empty session must not hide an earlier one from `--resume`.
             self.names.remembers_name = false;
             if self.names.session.is_none() {
                 return Ok(Vec::new());
             }
         }
-        let mut named = NamedSession { session, run, names: &mut self.names, lang: self.lang };
+        let mut named = NamedSession { session, names: &mut self.names, lang: self.lang };
         self.writer.finish(&mut named)?;
         let files = self.names.session.iter().chain(&self.names.branches).cloned();
-        Ok(session.describe_files(run, files, self.lang))
+        Ok(describe_files(session, files, self.lang))
     }
 }
 
 struct NamedSession<'a> {
-    session: &'a ServedSession,
-    run: &'a Run,
+    session: &'a Session,
     names: &'a mut FileNames,
     lang: Lang,
 }
@@ -204,13 +193,13 @@ struct NamedSession<'a> {
 impl NamedSession<'_> {
     /// Saves each new branch (a history abandoned by rewinding the clock) beside the file `name`.
     fn save_branches(&mut self, name: &str) -> Result<(), String> {
-        for branch in self.session.branches.iter().skip(self.names.branches.len()) {
+        for number in left_branches(self.session).skip(self.names.branches.len()) {
             let mut files =
                 (self.names.branches.len() + 1..).map(|number| branch_name(name, number));
             let file = files
                 .find(|file| !atomic_write::is_path_taken(Path::new(file)))
                 .unwrap_or_default();
-            self.session.create_file(branch, &file, self.lang)?;
+            create_file(self.session, number, &file, self.lang)?;
             self.names.warning = Some(ShellText::BranchKept.fill(self.lang, &[("file", &file)]));
             self.names.branches.push(file);
         }
@@ -218,22 +207,23 @@ impl NamedSession<'_> {
     }
 }
 
-impl Session for NamedSession<'_> {
+impl StoredSession for NamedSession<'_> {
     fn state(&self) -> SessionState<'_> {
+        let (number, run) = (self.session.current_number(), self.session.timeline().known());
         SessionState {
-            actions: self.run.actions(),
-            now: self.run.now(),
-            times: SessionTimes { end: self.session.end_time(self.run), clock: self.run.now() },
+            actions: run.actions(),
+            now: run.now(),
+            times: SessionTimes { end: self.session.end_of(number), clock: run.now() },
             revision: Revision {
-                branch: self.session.branches.len(),
-                kubeconfig: self.session.kubeconfig.clone(),
-                trial_count: self.run.trial_count(),
+                branch: number,
+                kubeconfig: self.session.kubeconfig().map(str::to_owned),
+                trial_count: run.trial_count(),
             },
         }
     }
 
     fn text(&self, file: &str) -> Option<String> {
-        self.session.scenario_text(self.run, file, self.lang).ok()
+        scenario_text(self.session, self.session.current_number(), file, self.lang).ok()
     }
 
     fn save_command(&self) -> &'static str {
@@ -249,11 +239,11 @@ impl Session for NamedSession<'_> {
         if previous.is_some_and(|file| !file.is_in_place()) {
             self.names.owns_file = false;
         }
-        let name = self.names.session.clone().unwrap_or_else(|| self.session.unused_name());
+        let name = self.names.session.clone().unwrap_or_else(|| unused_name(self.session));
         // The branches come first, because the rewrite removes their steps from the session's file.
         self.save_branches(&name)?;
 
-        let text = self.session.scenario_text(self.run, &name, self.lang)?;
+        let text = scenario_text(self.session, self.session.current_number(), &name, self.lang)?;
         let write =
             if self.names.owns_file { private_files::replace } else { private_files::create };
         match store(&name, &text, write) {
@@ -267,7 +257,7 @@ impl Session for NamedSession<'_> {
             // Another process has created a file with this name, so warn and retry with an unused name.
             Err(error)
                 if error.kind() == ErrorKind::AlreadyExists
-                    && name != self.session.unused_name() =>
+                    && name != unused_name(self.session) =>
             {
                 (self.names.session, self.names.owns_file) = (None, false);
                 self.names.warning = Some(write_error_mapper(&name)(error).text(self.lang));

@@ -6,14 +6,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::dashboard::app::HostEffect;
 use crate::kernel::Span;
 use crate::prompt_shell::{HostFiles, Output, Status, Workstation, screen_text};
-use crate::runner::Timeline;
+use crate::runner::{Branch, Session, Timeline};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::shell::ShellText;
 
 use super::boot_served_cluster::report_failure;
 use super::real_time_pacing::time_after;
-use super::save_as_scenario::ServedSession;
+use super::save_as_scenario::save_session;
 use super::session_recorder::{RecordedSession, SessionRecorder};
 use crate::cli::editor_command::configured_editor;
 use crate::cli::exit_codes::CliExit;
@@ -24,9 +24,9 @@ use crate::cli::{kubectl_files, shell_files};
 #[derive(Debug)]
 pub(crate) struct ShellDriver {
     pub(crate) workstation: Workstation,
-    pub(crate) timeline: Timeline,
-    /// The session that can be saved as a scenario. `None` in an exercise.
-    pub(crate) session: Option<ServedSession>,
+    pub(crate) session: Session,
+    /// Whether the shell belongs to an exercise, whose session is not saved as a scenario.
+    is_exercise: bool,
     /// Saves the session as it changes.
     pub(crate) recorder: Option<SessionRecorder>,
     /// Whether another thread reads standard input, and so would consume the key presses meant for an editor.
@@ -41,40 +41,51 @@ pub(crate) fn exit_with(code: i32) -> CliExit {
 }
 
 impl ShellDriver {
-    /// Creates a shell whose session is not saved as a scenario.
-    pub(crate) fn new(workstation: Workstation, timeline: Timeline) -> ShellDriver {
-        ShellDriver { workstation, timeline, session: None, recorder: None, is_input_shared: false }
+    pub(crate) fn new(
+        workstation: Workstation,
+        session: Session,
+        recorder: Option<SessionRecorder>,
+    ) -> ShellDriver {
+        ShellDriver { workstation, session, is_exercise: false, recorder, is_input_shared: false }
+    }
+
+    pub(crate) fn for_exercise(workstation: Workstation, timeline: Timeline) -> ShellDriver {
+        let session = Session::new(String::new(), Branch::new(None, timeline));
+        ShellDriver { is_exercise: true, ..ShellDriver::new(workstation, session, None) }
+    }
+
+    pub(crate) fn timeline(&self) -> &Timeline {
+        self.session.timeline()
+    }
+
+    pub(crate) fn timeline_mut(&mut self) -> &mut Timeline {
+        self.session.timeline_mut()
     }
 
     /// Runs the shell until it blocks. Its writes are saved before their output is shown.
     pub(crate) fn poll(&mut self, screen: &mut CliScreen) -> Status {
-        let before = self.timeline.run().now();
-        let status = self.workstation.poll(&mut self.timeline);
+        let before = self.timeline().run().now();
+        let (status, _) = self.session.write(|timeline| self.workstation.poll(timeline));
         screen.unsaved.update(Some(&self.workstation));
-        for branch in self.workstation.take_branches() {
-            self.session.iter_mut().for_each(|session| session.keep_branch(&branch));
-        }
-        if let Some(session) = &mut self.session {
-            session.set_kubeconfig(self.workstation.kubeconfig(), self.timeline.run());
-            if let Some(recorder) = &mut self.recorder {
-                if matches!(status, Status::Sleeping(_)) || self.timeline.run().now() < before {
-                    recorder.on_clock_moved();
-                }
-                if status == Status::Ready && !self.workstation.has_unfinished_job() {
-                    recorder.on_idle();
-                }
-                // A rewind drops the later actions, so the cursor's run has them all.
-                recorder.record(session, self.timeline.run());
-                recorder.take_warning().iter().for_each(|warning| self.workstation.note(warning));
+        self.session.set_kubeconfig(self.workstation.kubeconfig());
+
+        let is_rewound = self.timeline().run().now() < before;
+        if let Some(recorder) = &mut self.recorder {
+            if matches!(status, Status::Sleeping(_)) || is_rewound {
+                recorder.on_clock_moved();
             }
+            if status == Status::Ready && !self.workstation.has_unfinished_job() {
+                recorder.on_idle();
+            }
+            recorder.record(&self.session);
+            recorder.take_warning().iter().for_each(|warning| self.workstation.note(warning));
         }
         status
     }
 
     /// Completes the files of a session that is being recorded, and reports them.
     pub(crate) fn finish_recording(&mut self, screen: &mut CliScreen) -> Option<RecordedSession> {
-        let (recorder, session) = (self.recorder.take()?, self.session.as_ref()?);
-        Some(recorder.finish(session, &self.timeline, self.timeline.run(), screen))
+        Some(self.recorder.take()?.finish(&self.session, screen))
     }
 
     /// Call this when the shell ends. Reports the jobs that end with it, unless the shell has done so.
@@ -120,9 +131,10 @@ impl ShellDriver {
     /// Writes the session as a scenario.
     pub(crate) fn save(&self, file: &str, screen: &mut CliScreen) -> HostFiles {
         let lang = screen.lang;
-        let session = self.session.as_ref().ok_or(ShellText::NoSession.text(lang))?;
-        session
-            .save(&self.timeline, file, lang)?
+        if self.is_exercise {
+            return Err(ShellText::NoSession.text(lang).to_owned());
+        }
+        save_session(&self.session, file, lang)?
             .iter()
             .for_each(|saved| screen.print_info(&saved.text(lang)));
         Ok(Vec::new())
@@ -137,11 +149,11 @@ impl ShellDriver {
         screen: &mut CliScreen,
     ) -> Option<Status> {
         screen.unsaved.watch_terminal(screen.lang);
-        let mut deadline = time_after(&self.timeline, limit);
+        let mut deadline = time_after(self.timeline(), limit);
         while !shutdown.load(Ordering::SeqCst) {
             let status = self.poll(screen);
             self.print_output(screen);
-            let now = self.timeline.run().now();
+            let now = self.timeline().run().now();
             match status {
                 Status::Ready | Status::Reading | Status::Exited(_) => return Some(status),
                 Status::NeedsHost => {
@@ -157,10 +169,10 @@ impl ShellDriver {
                 }
                 Status::Busy => {}
                 Status::Sleeping(until) => {
-                    deadline = (deadline + until.since(now)).min(self.timeline.end());
-                    self.timeline.seek(until.min(deadline));
+                    deadline = (deadline + until.since(now)).min(self.timeline().end());
+                    self.timeline_mut().seek(until.min(deadline));
                 }
-                Status::Waiting(until) => self.timeline.seek(until.min(deadline)),
+                Status::Waiting(until) => self.timeline_mut().seek(until.min(deadline)),
             }
         }
         Some(Status::Exited(INTERRUPTED))

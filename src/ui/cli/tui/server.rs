@@ -8,7 +8,6 @@ use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
-use crate::cli::serving::save_as_scenario::create_unsavable_session;
 use crate::cli::serving::{TimelineServer, kubeconfig_location};
 
 /// The maximum number of servers in one directory, each with its own kubeconfig.
@@ -58,11 +57,11 @@ impl DashboardServer {
         server.is_incident = name.ends_with(incident_journal::FILE);
         let before = (!app.is_playing(), Speed::Times(app.speed()));
         (server.clock.is_paused, server.clock.speed) = before;
-        self.is_busy = app.serve(|timeline, is_rewound| {
+        self.is_busy = app.serve(|session, is_rewound| {
             if is_rewound {
-                server.on_rewind(timeline);
+                server.on_rewind(session.timeline());
             }
-            server.poll(timeline);
+            server.poll(session)
         });
         let after = (server.clock.is_paused, server.clock.speed);
         if after.1 != before.1 {
@@ -80,7 +79,7 @@ impl DashboardServer {
 /// Errors: a localized message.
 fn start_timeline_server(app: &mut App) -> Result<Option<TimelineServer>, String> {
     let lang = app.look().lang;
-    let Some((name, timeline)) = app.timeline() else { return Ok(None) };
+    let Some((_, timeline)) = app.timeline() else { return Ok(None) };
     let mut file = kubeconfig_location::default_path();
     let mut path = kubeconfig_location::resolve_destination(&file, lang);
     for number in 2..=MAX_KUBECONFIGS {
@@ -91,12 +90,9 @@ fn start_timeline_server(app: &mut App) -> Result<Option<TimelineServer>, String
     }
     let path = path?;
     let clock = PacingClock::new(Speed::Times(1), !app.is_playing());
-    let (server, config) =
-        TimelineServer::start(0, timeline, clock, create_unsavable_session(name, timeline))
-            .map_err(|error| {
-                KubectlPromptText::CannotListen
-                    .fill(lang, &[("reason", describe_io_error(&error, lang))])
-            })?;
+    let (server, config) = TimelineServer::start(0, timeline, clock).map_err(|error| {
+        KubectlPromptText::CannotListen.fill(lang, &[("reason", describe_io_error(&error, lang))])
+    })?;
     kubeconfig_location::write(&path, &config, lang)?;
     app.on_server_started(&config.server, &file, kubeconfig_location::export_commands(&path));
     Ok(Some(server))

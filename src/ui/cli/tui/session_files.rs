@@ -19,7 +19,7 @@ use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::output::growing_scenario::{GrowingScenario, SessionTimes};
 use crate::cli::output::newer_format_files::check_session_version;
 use crate::cli::output::private_files;
-use crate::cli::output::session_writer::{Revision, Session, SessionState, Store};
+use crate::cli::output::session_writer::{Revision, SessionState, Store, StoredSession};
 use crate::cli::scenario_paths::relocate;
 use crate::cli::workspace_root::{STATE_DIR, locate};
 
@@ -157,7 +157,7 @@ impl<'a> DashboardSession<'a> {
     }
 }
 
-impl Session for DashboardSession<'_> {
+impl StoredSession for DashboardSession<'_> {
     fn state(&self) -> SessionState<'_> {
         let end = self.timeline.end();
         SessionState {

@@ -158,14 +158,14 @@ pub(crate) fn run_in_terminal(
                 effect => effect.into_iter().for_each(|effect| shell.execute(effect, screen)),
             },
             Status::Busy => {}
-            Status::Sleeping(until) => _ = advance_one_slice(&mut shell.timeline, until),
+            Status::Sleeping(until) => _ = advance_one_slice(shell.timeline_mut(), until),
             Status::Ready | Status::Reading if !terminal.lines.is_empty() => {
                 terminal.submit(host)?
             }
             Status::Ready | Status::Reading | Status::Waiting(_) => {
                 terminal.draw_input(shell.workstation.prompt())?;
                 clock.stops_at_job_turns = shell.workstation.has_background_write();
-                clock.tick(&mut shell.timeline);
+                clock.tick(shell.timeline_mut());
                 timeout = clock.sleep_duration();
             }
         }
@@ -194,7 +194,7 @@ impl LineTerminal {
 
     fn complete(&mut self, shell: &ShellDriver) -> io::Result<()> {
         self.editor.end_search();
-        let (workstation, run) = (&shell.workstation, shell.timeline.run());
+        let (workstation, run) = (&shell.workstation, shell.timeline().run());
         let folder = workstation.folder_to_complete(&self.editor.before, run);
         let listing = folder.map_or(Ok(Vec::new()), |name| list_folder(&name, workstation.lang));
         let list = workstation.complete(&mut self.editor.before, listing, run);

@@ -6,10 +6,9 @@ use crate::dashboard::views::{branch_comparison_page, describe_differences, reme
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::narration::verdict::RunComparison;
-use crate::runner::{ForkChange, MarkKind, Timeline};
+use crate::runner::{Branch, ForkChange, MarkKind};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::insert_source_entry::{append_list_entries, with_field, with_setting};
-use crate::scenario::remove_source_entry::without_step;
+use crate::scenario::insert_source_entry::{append_list_entries, with_setting};
 use crate::scenario::settings;
 use crate::scenario::steps::{Action, action_label};
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -19,7 +18,7 @@ use crate::ui_texts::{Key as _, Lang, setting_terms};
 use super::App;
 use super::menus::prompt_actions::MenuAction;
 use super::menus::prompt_overlay::{MenuItem, PromptKind};
-use super::open_scenario_state::{Branch, ComparisonBase, OpenScenario};
+use super::open_scenario_state::{ComparisonBase, OpenScenario};
 use super::playback::goto_parser::mark_name;
 use super::playback::incremental_seek::PendingSeek;
 use super::ui_state::UiState;
@@ -40,20 +39,6 @@ fn format_diagnostic_line(diagnostic: &Diagnostic, lang: Lang) -> String {
 
 fn step_name(action: &Action, lang: Lang) -> &str {
     action.typed_command().unwrap_or_else(|| action_label(action.word(), lang))
-}
-
-/// Returns `None` if the change cannot be expressed in the scenario source.
-fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<String> {
-    let text = text?;
-    match change {
-        // User actions are added to the source on save.
-        ForkChange::Nothing | ForkChange::Act(_) | ForkChange::WithoutAction(_) => {
-            Some(text.to_owned())
-        }
-        ForkChange::Seed(seed) => with_field(text, &["seed"], &seed.to_string()),
-        ForkChange::Setting(name, value) => with_setting(text, name, value),
-        ForkChange::WithoutStep(number) => without_step(text, *number),
-    }
 }
 
 /// Writes a remedy's setting and added steps into the scenario source.
@@ -187,11 +172,9 @@ impl UiState {
     pub(super) fn fork(&mut self, name: String, change: ForkChange) -> Result<(), String> {
         let Some(session) = &mut self.session else { return Ok(()) };
         session.stop();
-        let text =
-            apply_change_to_source(session.branches[session.current].text.as_deref(), &change);
         let start = change.begins_anew().then(|| session.now());
-        let timeline = session.timeline().fork_off(change).map_err(|error| error.to_string())?;
-        self.add_branch(name, text, timeline, start);
+        session.live.fork(&name, change).map_err(|error| error.to_string())?;
+        self.show_new_branch(start);
         Ok(())
     }
 
@@ -200,55 +183,40 @@ impl UiState {
     ///
     /// Errors: the changed cluster cannot be built.
     fn fork_with_remedy(&mut self, index: usize) -> Result<Option<usize>, String> {
-        let Some(session) = &self.session else { return Ok(None) };
+        let Some(session) = &mut self.session else { return Ok(None) };
         let replayed = session.current_replays();
         let remedy = replayed.result.and_then(|result| result.remedies.remedies.get(index));
         let Some(remedy) = remedy else { return Ok(None) };
-        let (original, variation) = (session.current, remedy.variation());
-        let text = session.branches[original].text.as_deref();
+        let (original, variation) = (session.live.current_number(), remedy.variation());
+        let text = session.live.current_branch().source();
         let text = text.and_then(|text| apply_remedy_to_source(text, remedy));
         let timeline = session.timeline().vary(&variation).map_err(|error| error.to_string())?;
         let at = remedy.diverges_at;
-        self.add_branch(remedy.change(self.display.lang), text, timeline, Some(at));
-        if let Some(session) = &mut self.session {
-            session.branches[session.current].remedy = Some(original);
-        }
+        let fork = Branch::new(text, timeline).with_name(&remedy.change(self.display.lang));
+        let number = session.live.add_branch(fork.with_remedy_for(Some(original)));
+        session.live.switch_to(number);
+        self.show_new_branch(Some(at));
         Ok(Some(original))
     }
 
-    /// If `start` is given, the timeline is at time zero and is advanced to that time.
-    fn add_branch(
-        &mut self,
-        name: String,
-        text: Option<String>,
-        timeline: Timeline,
-        start: Option<SimTime>,
-    ) {
+    /// Announces the current branch. If `start` is given, its timeline is at time zero and is advanced to that time.
+    pub(super) fn show_new_branch(&mut self, start: Option<SimTime>) {
         let Some(session) = &mut self.session else { return };
-        session.branches.push(Branch {
-            name: name.clone(),
-            text,
-            timeline,
-            origin: None,
-            remedy: None,
-        });
-        let from = std::mem::replace(&mut session.current, session.branches.len() - 1);
         session.saved = false;
         session.clear_branch_specific_targets();
         if let Some(start) = start {
             session.go_to_time(start);
-        } else {
-            session.continues = Some((from, session.current));
         }
-        let args = [("number", (session.current + 1).to_string()), ("name", name)];
+        let name = session.live.current_branch().name().to_owned();
+        let args = [("number", (session.live.current_number() + 1).to_string()), ("name", name)];
         self.notify(Role::Mark, self.words().fill(DashboardText::Forked, &args));
     }
 
     /// Returns the numbered display name of a branch. The first branch has a default name.
     pub(super) fn branch_name(&self, number: usize) -> String {
         let lang = self.display.lang;
-        let name = self.session.as_ref().and_then(|session| session.branches.get(number));
-        let name = name.map(|branch| branch.name.clone()).unwrap_or_default();
+        let name = self.session.as_ref().and_then(|session| session.live.branch(number));
+        let name = name.map(|branch| branch.name().to_owned()).unwrap_or_default();
         let name =
             if name.is_empty() { DashboardText::FirstBranch.text(lang).to_owned() } else { name };
         let args = [("number", (number + 1).to_string()), ("name", name)];
@@ -259,8 +227,8 @@ impl UiState {
     fn short_branch_name(&self, number: usize) -> String {
         const MAX_NAME_CHARS: usize = 14;
         let lang = self.display.lang;
-        let branch = self.session.as_ref().and_then(|session| session.branches.get(number));
-        match branch.map(|branch| branch.name.as_str()) {
+        let branch = self.session.as_ref().and_then(|session| session.live.branch(number));
+        match branch.map(Branch::name) {
             Some("") | None => DashboardText::FirstBranch.text(lang).to_owned(),
             Some(name) if name.chars().count() <= MAX_NAME_CHARS => name.to_owned(),
             Some(_) => {
@@ -271,10 +239,11 @@ impl UiState {
 
     /// Compares the outcomes of two branches, the older one first.
     pub(super) fn outcome_comparison_page(&self, session: &OpenScenario, other: usize) -> Page {
-        let (first, second) = (other.min(session.current), other.max(session.current));
+        let (first, second) =
+            (other.min(session.live.current_number()), other.max(session.live.current_number()));
         let side = |number: usize| {
-            let branch = session.branches.get(number)?;
-            Some((&branch.timeline, self.short_branch_name(number)))
+            let branch = session.live.branch(number)?;
+            Some((branch.timeline(), self.short_branch_name(number)))
         };
         let both = side(first).zip(side(second));
         both.map_or_else(Page::default, |(first, second)| {
@@ -286,18 +255,18 @@ impl UiState {
     pub(super) fn open_branch_menu(&mut self) {
         let lang = self.display.lang;
         let Some(session) = &self.session else { return };
-        let items = (0..session.branches.len()).map(|number| {
-            let at = session.branches[number].timeline.cursor().at;
-            let is_current = number == session.current;
+        let items = (0..session.live.branch_count()).filter_map(|number| {
+            let at = session.live.branch(number)?.timeline().cursor().at;
+            let is_current = number == session.live.current_number();
             let role = if is_current { Role::Strong } else { Role::Plain };
             let description = if is_current { DashboardText::BranchHere.text(lang) } else { "" };
             let description =
                 format!("{}  {description}", number_format::format_timestamp(lang, at));
-            MenuItem::new(
+            Some(MenuItem::new(
                 Text::new(role, self.branch_name(number)),
                 Text::plain(description),
                 MenuAction::SwitchBranch(number),
-            )
+            ))
         });
         let items = items.collect();
         self.open_prompt(PromptKind::Branches, DashboardText::BranchesTitle, None, items);
@@ -307,12 +276,12 @@ impl UiState {
     pub(super) fn switch_to_branch(&mut self, number: usize) {
         let lang = self.display.lang;
         let Some(session) = &mut self.session else { return };
-        if number >= session.branches.len() {
+        if number >= session.live.branch_count() {
             return;
         }
         session.stop();
         let now = session.now();
-        session.current = number;
+        session.live.switch_to(number);
         session.clear_branch_specific_targets();
         session.go_to_time(now);
         let name = self.branch_name(number);
@@ -323,7 +292,9 @@ impl UiState {
         let lang = self.display.lang;
         let Some(session) = &self.session else { return };
         let mut items = Vec::new();
-        for number in (0..session.branches.len()).filter(|number| *number != session.current) {
+        for number in (0..session.live.branch_count())
+            .filter(|number| *number != session.live.current_number())
+        {
             let description = Text::plain(DashboardText::CompareSameTime.text(lang));
             let name = Text::plain(self.branch_name(number));
             items.push(MenuItem::new(name, description, MenuAction::CompareWithBranch(number)));
@@ -382,25 +353,28 @@ impl UiState {
 impl OpenScenario {
     /// The branch that this fork is compared with, once the fork has ended.
     fn base_branch(&self) -> Option<usize> {
-        let Branch { remedy, origin, timeline, .. } = &self.branches[self.current];
-        let base = remedy.unwrap_or(0);
+        let (branch, timeline) = (self.live.current_branch(), self.timeline());
+        let base = branch.remedy_for().unwrap_or(0);
         let is_hidden = self.hides_answers() || self.has_open_questions;
-        let is_ended_fork = origin.is_none() && timeline.run().is_over() && !is_hidden;
-        let has_same_end = self.branches.get(base)?.timeline.end() == timeline.end();
-        (is_ended_fork && has_same_end && base != self.current && !self.is_large_cluster())
-            .then_some(base)
+        let is_ended_fork = !branch.is_original() && timeline.run().is_over() && !is_hidden;
+        let has_same_end = self.live.branch(base)?.timeline().end() == timeline.end();
+        (is_ended_fork
+            && has_same_end
+            && base != self.live.current_number()
+            && !self.is_large_cluster())
+        .then_some(base)
     }
 
     /// What this fork changes and what that does. A violated invariant is left to the verdict.
     pub(super) fn compare_with_base(&self, lang: Lang) -> Option<(String, RunComparison)> {
         let Some(base) = self.base_branch() else { return self.compare_with_unchanged(lang) };
-        let (base, run) = (self.branches[base].timeline.known(), self.timeline().run());
+        let (base, run) = (self.live.branch(base)?.timeline().known(), self.timeline().run());
         let comparison = RunComparison::between(base, run, lang)
             .filter(|_| !run.report().verdict.found_a_bug())?;
         // Only a remedy adds steps to the plan, and the fork's name describes them.
         let is_remedy = run.plan().steps.len() > base.plan().steps.len()
             && run.actions().len() == base.actions().len();
-        let name = is_remedy.then(|| format!("{}.", self.branches[self.current].name));
+        let name = is_remedy.then(|| format!("{}.", self.live.current_branch().name()));
         let differences = || describe_differences([base, run], lang).0;
         Some((name.unwrap_or_else(differences), comparison))
     }
@@ -423,9 +397,12 @@ impl OpenScenario {
 
     /// The branch that must still run to its end before the outcomes can be compared.
     pub(super) fn unexplored_branch(&self) -> Option<usize> {
-        let both = [self.current, self.outcome_comparison_branch().or_else(|| self.base_branch())?];
+        let both = [
+            self.live.current_number(),
+            self.outcome_comparison_branch().or_else(|| self.base_branch())?,
+        ];
         both.into_iter().find(|index| {
-            self.branches.get(*index).is_some_and(|branch| !branch.timeline.is_explored())
+            self.live.branch(*index).is_some_and(|branch| !branch.timeline().is_explored())
         })
     }
 

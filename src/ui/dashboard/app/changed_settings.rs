@@ -33,7 +33,7 @@ impl OpenScenario {
     /// The settings of the command line and their effect, if the run passes only without them.
     pub(super) fn compare_with_unchanged(&self, lang: Lang) -> Option<(String, RunComparison)> {
         let (unchanged, run) = (self.unchanged.as_ref()?, self.timeline().run());
-        let is_original = self.current == 0 && run.actions().is_empty();
+        let is_original = self.live.current_number() == 0 && run.actions().is_empty();
         let is_cheap = !run.is_large() && run.steps() <= MAX_REPLAYED_EVENTS;
         if !is_original || !is_cheap || !run.is_over() || self.hides_answers() {
             return None;
@@ -67,7 +67,7 @@ impl OpenScenario {
 
     /// The `--set` values that turn the scenario file into the current branch.
     pub(super) fn changed_settings(&self) -> Vec<String> {
-        let first = self.branches[0].timeline.run().plan();
+        let first = self.live.first_branch().timeline().run().plan();
         let original = self.unchanged.as_ref().map_or(first, |unchanged| &unchanged.plan);
         let mut assignments = Vec::new();
         for (name, value) in self.timeline().run().plan().cluster.settings.iter() {

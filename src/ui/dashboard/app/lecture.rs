@@ -89,7 +89,7 @@ impl OpenScenario {
     /// Brings the stops up to date with the current branch.
     pub(super) fn update_stops(&mut self, lang: Lang, coverage: Coverage) {
         let mut lecture = std::mem::take(&mut self.lecture);
-        let (branch, timeline) = (self.current, self.timeline());
+        let (branch, timeline) = (self.live.current_number(), self.timeline());
         let kept =
             lecture.list.take().filter(|(read, list)| *read == branch && list.lang() == lang);
         let is_new = kept.is_none();
@@ -260,7 +260,8 @@ impl App {
     pub(super) fn update_stops_if_moved(&mut self) {
         let has_moved = self.ui.session.as_deref().is_some_and(|session| {
             let branch = session.lecture.list.as_ref().map(|(branch, _)| *branch);
-            branch != Some(session.current) || session.lecture.cursor != session.timeline().cursor()
+            branch != Some(session.live.current_number())
+                || session.lecture.cursor != session.timeline().cursor()
         });
         if has_moved {
             self.update_stops();

@@ -54,7 +54,7 @@ impl OpenScenario {
 
     /// Whether a chapter is open that has passages about this scenario.
     fn has_chapter_on_run(&self) -> bool {
-        let in_scenario = |moment: &ScenarioBookmark| moment.scenario == short_name(&self.name);
+        let in_scenario = |moment: &ScenarioBookmark| moment.scenario == short_name(self.name());
         let mut passages = self.lesson.iter().flat_map(|lesson| &lesson.passages);
         passages.any(|passage| passage.moment.as_ref().is_some_and(in_scenario))
     }
@@ -71,7 +71,7 @@ impl OpenScenario {
 
     /// Whether the current branch is the user's own, which the scenario's notes do not describe.
     pub(super) fn is_fork(&self) -> bool {
-        self.current > 0 && self.branches[self.current].origin.is_none()
+        self.live.current_number() > 0 && !self.live.current_branch().is_original()
     }
 
     /// The timeline markers of the current branch. In a fork, the scenario's markers lose their notes, which
@@ -79,7 +79,7 @@ impl OpenScenario {
     pub(super) fn marks(&self) -> Vec<TimeMarker> {
         let (mut marks, run) = (self.timeline().marks(), self.timeline().known());
         if self.is_fork() {
-            let original_steps = &self.branches[0].timeline.run().plan().steps;
+            let original_steps = &self.live.first_branch().timeline().run().plan().steps;
             let step_times: OrderedSet<SimTime> =
                 original_steps.iter().map(|step| step.at).collect();
             let effective = run.effective_step_times();
@@ -107,10 +107,10 @@ impl OpenScenario {
             self.bookmarks_of_scenes(words.lang).into_iter().unzip();
         bookmarks.extend_from_slice(&self.timeline().run().plan().bookmarks);
         marks.extend(self.marks());
-        let original = self.branches[0].timeline.marks();
+        let original = self.live.first_branch().timeline().marks();
         Some(read(LessonPanel {
             lesson,
-            scenario: short_name(&self.name),
+            scenario: short_name(self.name()),
             bookmarks: &bookmarks,
             marks: &marks,
             original: self.is_fork().then_some(original.as_slice()),
@@ -137,7 +137,7 @@ impl OpenScenario {
         page.unwrap_or_else(|| {
             let plan = self.timeline().run().plan();
             // Never hide the notes of the user's own scenarios.
-            let is_builtin = embedded_assets::text(&self.name).is_some();
+            let is_builtin = embedded_assets::text(self.name()).is_some();
             let all_reached = self.timeline().known().bookmarks().len() == plan.bookmarks.len();
             let is_revealed =
                 all_reached && self.marks().iter().all(|mark| mark.at <= self.reached);
@@ -214,9 +214,11 @@ impl UiState {
         else {
             return;
         };
-        let (id, plan) =
-            (session.lesson_source.0.as_deref(), session.branches[0].timeline.run().plan());
-        session.lesson = find_lesson(id, lang, short_name(&session.name), plan);
+        let (id, plan) = (
+            session.lesson_source.0.as_deref(),
+            session.live.first_branch().timeline().run().plan(),
+        );
+        session.lesson = find_lesson(id, lang, short_name(session.name()), plan);
         session.lesson_source.1 = lang;
     }
 

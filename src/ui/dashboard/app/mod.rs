@@ -146,16 +146,17 @@ impl App {
     /// changed.
     pub fn done(&self) -> Option<[usize; 3]> {
         let session = self.ui.session.as_ref().filter(|session| session.is_changed())?;
-        Some([self.ui.open_count, session.current, session.timeline().actions().len()])
+        Some([
+            self.ui.open_count,
+            session.live.current_number(),
+            session.timeline().actions().len(),
+        ])
     }
 
     /// The index of the current branch, if it or another branch has changes that can be saved as a scenario.
     pub fn branch_to_save(&self) -> Option<usize> {
         let session = self.ui.session.as_ref()?;
-        let mut savable = session.branches.iter().filter(|branch| branch.text.is_some());
-        let has_changes = session.branches[session.current].text.is_some() && session.is_changed()
-            || savable.any(|branch| !branch.timeline.actions().is_empty());
-        has_changes.then_some(session.current)
+        session.live.has_savable_changes().then_some(session.live.current_number())
     }
 
     /// Marks the session as saved.

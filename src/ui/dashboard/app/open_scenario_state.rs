@@ -17,7 +17,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::VIEWS;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
-use crate::runner::{RunOptions, Timeline};
+use crate::runner::{Branch, BranchOrigin, RunOptions, Session, Timeline};
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::insert_source_entry::{is_valid_ron, rebase_paths};
@@ -48,22 +48,6 @@ pub struct LoadedScenario {
     pub lesson: Option<String>,
 }
 
-/// A named alternative timeline.
-#[derive(Debug)]
-pub(super) struct Branch {
-    /// Describes how the branch differs. Empty for the first branch.
-    pub(super) name: String,
-    /// The scenario source for this branch, excluding user actions. `None` if the branch cannot be
-    /// represented as a scenario file.
-    pub(super) text: Option<String>,
-    pub(super) timeline: Timeline,
-    /// The case and seed, if this is the scenario's original run or a graded run. A user action on such a run
-    /// creates a new branch.
-    pub(super) origin: Option<(Option<String>, u64)>,
-    /// For a remedy's fork, the branch that it improves. Any other fork is compared with the first branch.
-    pub(super) remedy: Option<usize>,
-}
-
 /// The baseline that the main panel compares the current state with.
 #[derive(Debug)]
 pub(super) enum ComparisonBase {
@@ -75,12 +59,11 @@ pub(super) enum ComparisonBase {
 
 #[derive(Debug)]
 pub(super) struct OpenScenario {
-    pub(super) name: String,
+    /// The run with its branches.
+    pub(super) live: Session,
     pub(super) lesson: Option<Chapter>,
-    pub(super) branches: Vec<Branch>,
     /// The scenario without the settings of the command line, if there are any.
     pub(super) unchanged: Option<UnchangedScenario>,
-    pub(super) current: usize,
     pub(super) view: usize,
     pub(super) last_view: usize,
     pub(super) panes: Vec<PaneNavigation>,
@@ -143,10 +126,6 @@ pub(super) struct OpenScenario {
     pub(super) election: Option<ElectionPlayback>,
     /// The start time of an election whose playback timed out without a winner.
     pub(super) last_election: Option<SimTime>,
-    /// The last branch switch as `(from, to)`, if the new branch continues from the old one's current state.
-    pub(super) continues: Option<(usize, usize)>,
-    /// A branch's number and its timeline as it was before API clients could write to it.
-    pub(super) snapshot: Option<(usize, Timeline)>,
     /// Whether an API server exposes the timeline to clients.
     pub(super) is_served: bool,
     /// The requested chapter id, and the language in which `lesson` was loaded.
@@ -173,6 +152,11 @@ pub(super) fn short_name(name: &str) -> &str {
     file.strip_suffix(".ron").unwrap_or(file)
 }
 
+/// The origin of a scenario's own run, or of the first run of an exercise's case.
+pub(super) fn scenario_origin(case: Option<String>) -> BranchOrigin {
+    BranchOrigin { case, seed: FIRST_SEED }
+}
+
 impl OpenScenario {
     /// Errors: the cluster cannot be built. This never happens for a validated plan.
     pub(super) fn new(opened: LoadedScenario) -> Result<OpenScenario, BuildError> {
@@ -182,18 +166,11 @@ impl OpenScenario {
         let lesson = find_lesson(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
         let timeline = Timeline::new(plan, RunOptions::default())?;
         let pace = if lesson.is_some() { PlaybackSpeed::Facts } else { PlaybackSpeed::default() };
+        let first = Branch::new(text, timeline).with_origin(Some(scenario_origin(None)));
         Ok(OpenScenario {
-            name,
+            live: Session::new(name, first),
             lesson,
-            branches: vec![Branch {
-                name: String::new(),
-                text,
-                timeline,
-                origin: Some((None, FIRST_SEED)),
-                remedy: None,
-            }],
             unchanged: None,
-            current: 0,
             view,
             last_view: 0,
             panes: vec![PaneNavigation::default(); VIEWS.len()],
@@ -233,8 +210,6 @@ impl OpenScenario {
             on_pause: PauseAction::default(),
             election: None,
             last_election: None,
-            continues: None,
-            snapshot: None,
             is_served: false,
             lesson_source,
             own_notes: None,
@@ -248,12 +223,17 @@ impl OpenScenario {
         })
     }
 
+    /// The file name or short name of the scenario.
+    pub(super) fn name(&self) -> &str {
+        self.live.path()
+    }
+
     pub(super) fn timeline(&self) -> &Timeline {
-        &self.branches[self.current].timeline
+        self.live.timeline()
     }
 
     pub(super) fn timeline_mut(&mut self) -> &mut Timeline {
-        &mut self.branches[self.current].timeline
+        self.live.timeline_mut()
     }
 
     pub(super) fn now(&self) -> SimTime {
@@ -302,15 +282,7 @@ impl OpenScenario {
         for (pane, old) in self.panes.iter_mut().zip(&old.panes) {
             pane.filter = old.filter.clone();
         }
-        // Keep the user's bookmarks and branches.
-        for branch in self.branches.iter_mut().filter(|branch| branch.origin.is_some()) {
-            let same = old.branches.iter().find(|other| other.origin == branch.origin);
-            if let Some(other) = same {
-                branch.timeline.take_bookmarks_of(&other.timeline);
-            }
-        }
-        let forks = old.branches.into_iter().filter(|branch| branch.origin.is_none());
-        self.branches.extend(forks.map(|fork| Branch { remedy: None, ..fork }));
+        self.live.inherit_from(old.live);
         self.go_to_time(now);
     }
 
@@ -413,7 +385,7 @@ impl OpenScenario {
         let numbered = |target: &Target| {
             matches!(target, Target::Fact(_) | Target::Message(_) | Target::Call(_))
         };
-        (self.comparison, self.continues) = (None, None);
+        self.comparison = None;
         self.explained = self.explained.take().filter(|target| !numbered(target));
         if self.explained.is_none() && self.focus == Focus::Why {
             self.focus = Focus::Main;
@@ -432,18 +404,18 @@ impl OpenScenario {
 
     /// Whether this branch differs from the original scenario.
     pub(super) fn is_changed(&self) -> bool {
-        let branch = &self.branches[self.current];
-        !branch.timeline.actions().is_empty()
-            || branch.origin.is_none() && branch.text != self.branches[0].text
+        self.live.is_changed()
     }
 
     /// Returns the current branch as scenario source to be saved in `file_name`. Returns `None` if nothing
     /// has changed or the branch cannot be represented as a scenario.
     pub(super) fn session_source(&self, file_name: &str) -> Option<String> {
-        let text = self.branches[self.current].text.as_deref().filter(|_| self.is_changed())?;
-        let source = self.timeline().known().session_source(text)?;
+        if !self.is_changed() {
+            return None;
+        }
+        let source = self.live.text(self.live.current_number())?;
         // Discard the result if it does not parse as a scenario.
-        rebase_paths(&source, &self.name, file_name).filter(|text| is_valid_ron(text))
+        rebase_paths(&source, self.name(), file_name).filter(|text| is_valid_ron(text))
     }
 
     /// Whether the cluster is too large to simulate ahead.

@@ -95,7 +95,7 @@ impl UiState {
     pub(super) fn own_notes_page(&mut self) -> Option<Arc<Page>> {
         let session = self.session.as_deref_mut()?;
         let state = session.own_notes.as_mut()?;
-        let turns = state.notes.turns(session.branches[session.current].timeline.run());
+        let turns = state.notes.turns(session.live.timeline().run());
         let marked = turns.last().and_then(|turn| {
             let lines = turn.passage?.lines.clone();
             Some(MarkedPassage { lines, at: turn.at, fact_at: turn.fact_at })

@@ -165,7 +165,7 @@ impl OpenScenario {
     fn replayable_position(&self) -> Option<Position> {
         let timeline = self.timeline();
         (!self.playing && self.seek.is_none() && !self.hides_answers()).then(|| Position {
-            branch: self.current,
+            branch: self.live.current_number(),
             at: self.now(),
             digest: timeline.run().sim().digest(),
             action_count: timeline.actions().len(),
@@ -288,10 +288,7 @@ impl App {
     pub fn advance_replays(&mut self) -> bool {
         let is_replaying = self.is_replaying();
         let Some(session) = self.ui.session.as_mut().filter(|_| is_replaying) else { return false };
-        let (events, OpenScenario { search, branches, current, .. }) =
-            (session.batch_size(), &mut **session);
-        search
-            .as_mut()
-            .is_some_and(|search| search.advance(branches[*current].timeline.run(), events))
+        let (events, OpenScenario { search, live, .. }) = (session.batch_size(), &mut **session);
+        search.as_mut().is_some_and(|search| search.advance(live.timeline().run(), events))
     }
 }

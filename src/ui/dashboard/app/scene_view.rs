@@ -157,7 +157,7 @@ impl OpenScenario {
         let frame = self.scenes.frames.entry((bookmark, marks.view.clone(), marks.shows.clone()));
         frame
             .or_insert_with(|| {
-                find_first_frame(&mut self.branches[0].timeline, bookmark, marks, lang)
+                find_first_frame(self.live.timeline_of_mut(0), bookmark, marks, lang)
             })
             .clone()
     }
@@ -165,7 +165,7 @@ impl OpenScenario {
     /// The bookmark, time or own name of a passage's scene, if it is about the open scenario.
     fn scene_name<'p>(&self, passage: &'p ChapterPassage) -> Option<&'p str> {
         let moment = passage.moment.as_ref()?;
-        (moment.scenario == short_name(&self.name)).then_some(&moment.bookmark)
+        (moment.scenario == short_name(self.name())).then_some(&moment.bookmark)
     }
 
     /// Finds the frames of the scenes with an `after` mark whose bookmark the cursor has passed. It searches a
@@ -178,7 +178,8 @@ impl OpenScenario {
             let key = (at, passage.marks.view.clone(), passage.marks.shows.clone());
             (!self.scenes.frames.contains_key(&key)).then(|| (key, passage.marks.clone()))
         };
-        let lesson = self.lesson.iter().filter(|_| self.current == 0 && !self.is_changed());
+        let lesson =
+            self.lesson.iter().filter(|_| self.live.current_number() == 0 && !self.is_changed());
         let missing: Vec<_> =
             lesson.flat_map(|lesson| &lesson.passages).filter_map(key_of).collect();
         for (key, marks) in missing {
@@ -211,7 +212,8 @@ impl OpenScenario {
     /// after `to`. The list is empty for a forked or changed run, because the notes describe only the
     /// original run.
     fn scenes_of_notes(&mut self, to: SimTime) -> Vec<(SimTime, SimTime, SceneMarks)> {
-        let lesson = self.lesson.iter().filter(|_| self.current == 0 && !self.is_changed());
+        let lesson =
+            self.lesson.iter().filter(|_| self.live.current_number() == 0 && !self.is_changed());
         let begun = |passage: &ChapterPassage| {
             let name = self.scene_name(passage)?;
             let bookmark = passage.marks.after.as_deref().unwrap_or(name);

@@ -312,7 +312,7 @@ impl Workstation {
         self.admit_step(timeline)?;
         let words = format!("{name}({argument:?})");
         let action = parse_action(&words, self.lang).map_err(|why| error(BAD_ARGUMENTS, &why))?;
-        self.branches.extend(timeline.act_on_new_branch(UserAction::new(action, words)));
+        timeline.act_on_new_branch(UserAction::new(action, words));
         Ok(())
     }
 

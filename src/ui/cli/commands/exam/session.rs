@@ -7,8 +7,8 @@ use std::sync::Arc;
 use crate::course::exam::{ExamError, ExamFile};
 use crate::course::exercise_revision::workspace_path;
 use crate::course::incident_journal::{self, MAX_TIME, strip_trailing_clock_line};
+use crate::course::journal_recorder::JournalRecorder;
 use crate::course::{Exercise, Submission};
-use crate::kernel::SimTime;
 use crate::prompt_shell::{Status, Workstation};
 use crate::runner::{RunOptions, Timeline};
 use crate::ui_texts::exam_command::ExamText;
@@ -44,14 +44,12 @@ pub(super) struct ExamSession {
     pub(super) file: ExamFile,
     pub(super) shell: ShellDriver,
     pub(super) exercise: Exercise,
-    /// The simulated time that is recorded in the journal.
-    pub(super) clock: SimTime,
+    /// What is in the journal, whether or not it has been saved.
+    pub(super) recorder: JournalRecorder,
     /// The command line that the shell is running. It is written to the journal as a comment.
     pub(super) command: String,
     lang: Lang,
     part: usize,
-    /// The number of the timeline's actions that are in the journal, whether or not it has been saved.
-    recorded: usize,
     failed_save: Option<FailedSave>,
     /// Whether the student has been warned that saving fails, and has not yet been told that it works again.
     is_warned: bool,
@@ -82,13 +80,12 @@ impl ExamSession {
         let workstation = Workstation::new(lang, Some(&exercise), true);
         Ok(ExamSession {
             file,
-            shell: ShellDriver::new(workstation, timeline),
+            shell: ShellDriver::for_exercise(workstation, timeline),
             exercise,
-            clock: scenario.0.until,
+            recorder: JournalRecorder::starting_at(scenario.0.until),
             command: String::new(),
             lang,
             part,
-            recorded: 0,
             failed_save: None,
             is_warned: false,
             last_line_at: unix_now(),
@@ -100,13 +97,10 @@ impl ExamSession {
     ///
     /// Errors: the time is up, another window has changed this part, or the file cannot be written.
     pub(super) fn save(&mut self) -> Result<(), String> {
-        let (lang, part, timeline) = (self.lang, self.part, &self.shell.timeline);
-        let (expected, now) = (self.file.journal(part).to_owned(), timeline.run().now());
-        let new = timeline.actions().iter_from(self.recorded);
+        let (lang, part) = (self.lang, self.part);
+        let expected = self.file.journal(part).to_owned();
         let journal = self.failed_save.take().map_or_else(|| expected.clone(), |save| save.journal);
-        let text =
-            incident_journal::append_requests(&journal, &self.command, new, (self.clock, now));
-        (self.clock, self.recorded) = (self.clock.max(now), timeline.actions().len());
+        let text = self.recorder.record(&journal, &self.command, self.shell.timeline());
         let expected = strip_trailing_clock_line(&expected);
         let outcome = storage::update(&mut self.file, lang, |file| {
             // Accept a stored journal that already contains some of this terminal's new writes, because a
@@ -221,7 +215,7 @@ impl ExamSession {
                 self.fill(ExamText::Commands)
             }
             ["hint" | "ipucu" | "solution" | "cozum"] => self.fill(ExamText::NoHints),
-            [_, ..] if self.clock >= MAX_TIME && line.trim() != "exit" => {
+            [_, ..] if self.recorder.clock() >= MAX_TIME && line.trim() != "exit" => {
                 self.fill(ExamText::ClusterTimeUsed)
             }
             _ => return Ok(None),
@@ -268,8 +262,7 @@ impl ShellHost for ExamSession {
         let seconds = self.file.seconds_left(unix_now()).unwrap_or(u64::MAX);
         let is_retry_due =
             self.failed_save.as_ref().is_some_and(|save| save.retry_at <= unix_now());
-        let timeline = &self.shell.timeline;
-        let has_written = timeline.actions().is_save_due(self.recorded, timeline.run().now());
+        let has_written = self.recorder.is_due(self.shell.timeline());
         if seconds == 0 || is_retry_due || has_written {
             self.save_or_defer()?;
         }

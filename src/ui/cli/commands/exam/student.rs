@@ -108,7 +108,7 @@ fn run_one_command(
     words: &[String],
     screen: &mut CliScreen,
 ) -> Result<CliExit, String> {
-    if session.clock >= MAX_TIME {
+    if session.recorder.clock() >= MAX_TIME {
         return Err(session.fill(ExamText::ClusterTimeUsed));
     }
     if let Some(answer) = session.intercept(&words.join(" ")) {
@@ -132,7 +132,7 @@ fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExi
     loop {
         let status = session.shell.run_until_input(COMMAND_TIMEOUT, &shutdown, screen);
         if status != Some(Status::Reading) && !session.command.is_empty() {
-            let timeline = &mut session.shell.timeline;
+            let timeline = session.shell.timeline_mut();
             timeline.seek(time_after(timeline, COMMAND_DURATION));
             session.save_or_defer()?;
             session.command.clear();
@@ -164,14 +164,14 @@ fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExi
 
 fn serve(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExit, String> {
     screen.print_info(&session.task());
-    let (shutdown, name) = (shutdown_signals::catch_signals(), session.file.code().file_name());
-    let mut server = match start_incident_server(&name, &session.shell.timeline, screen) {
+    let shutdown = shutdown_signals::catch_signals();
+    let mut server = match start_incident_server(session.shell.timeline(), screen) {
         Ok(server) => server,
         Err(exit) => return Ok(exit),
     };
     screen.print_info(ExamText::Served.text(screen.lang));
     while !shutdown.load(Ordering::SeqCst) {
-        server.serve_incident_slice(&mut session.shell.timeline, session.clock);
+        server.serve_incident_slice(&mut session.shell.session, session.recorder.clock());
         session.after_poll()?.iter().for_each(|reminder| screen.error(reminder));
     }
     session.save().map(|()| CliExit::Success)

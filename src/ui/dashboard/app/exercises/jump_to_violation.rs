@@ -5,7 +5,6 @@ use crate::api::{Kind, ObjectKey};
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::grading::CheckResult;
 use crate::dashboard::app::input::selection::PaneNavigation;
-use crate::dashboard::app::open_scenario_state::Branch;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
 use crate::dashboard::page_model::{Role, Target};
@@ -16,7 +15,7 @@ use crate::kernel::SimTime;
 use crate::narration::number_format;
 use crate::narration::story::stops::{LabelKind, StopLabel};
 use crate::observe::explain;
-use crate::runner::ForkChange;
+use crate::runner::{BranchOrigin, ForkChange};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -168,7 +167,8 @@ impl Exercises {
         let lines = attempt.verdict.lines.iter();
         let failed = lines.filter(|line| {
             !line.held
-                && find_case_branch(ui, line.case.as_deref(), FIRST_SEED) == Some(session.current)
+                && find_case_branch(ui, line.case.as_deref(), FIRST_SEED)
+                    == Some(session.live.current_number())
         });
         let mark = |line: &CheckResult| {
             let name =
@@ -212,7 +212,7 @@ impl Exercises {
         if !switch_to_case_run(ui, case, passing) {
             return;
         }
-        let other = ui.session.as_ref().map_or(0, |session| session.current);
+        let other = ui.session.as_ref().map_or(0, |session| session.live.current_number());
         if !switch_to_case_run(ui, case, seed) {
             return;
         }
@@ -238,16 +238,17 @@ fn switch_to_case_run(ui: &mut UiState, case: Option<&str>, seed: u64) -> bool {
     };
     let name = ExercisePanelText::SeedBranch.fill(lang, &[("seed", seed.to_string())]);
     let name = case.map_or(name.clone(), |case| format!("{case}, {name}"));
-    let before = std::mem::replace(&mut session.current, base);
+    let before = session.live.current_number();
+    session.live.switch_to(base);
     let forked = ui.fork(name, ForkChange::Seed(seed));
     let Some(session) = &mut ui.session else { return false };
     match forked {
         Ok(()) => {
-            session.branches[session.current].origin = Some((case.map(str::to_owned), seed));
+            session.live.mark_as_original(BranchOrigin { case: case.map(str::to_owned), seed });
             true
         }
         Err(error) => {
-            session.current = before;
+            session.live.switch_to(before);
             ui.notify(Role::Bad, error);
             false
         }
@@ -256,11 +257,5 @@ fn switch_to_case_run(ui: &mut UiState, case: Option<&str>, seed: u64) -> bool {
 
 fn find_case_branch(ui: &UiState, case: Option<&str>, seed: u64) -> Option<usize> {
     let session = ui.session.as_ref()?;
-    let matches = |branch: &Branch| {
-        let origin = branch.origin.as_ref();
-        origin.is_some_and(|(branch_case, branch_seed)| {
-            branch_case.as_deref() == case && *branch_seed == seed
-        })
-    };
-    session.branches.iter().position(matches)
+    session.live.find_original(&BranchOrigin { case: case.map(str::to_owned), seed })
 }

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use crate::course::journal_recorder::JournalRecorder;
 use crate::course::practice::{Purpose, Request};
 use crate::course::review::{adds_exec, adds_only_reads};
 use crate::course::{GradeReport, Submission, incident_journal};
@@ -68,9 +69,7 @@ const REVEALING_COMMANDS: [Command; 12] = [
 #[derive(Debug, Default)]
 pub(super) struct IncidentJournal {
     pub(super) text: String,
-    clock: SimTime,
-    /// The number of timeline actions already recorded.
-    recorded: usize,
+    recorder: JournalRecorder,
     /// The last command line. Cleared when one of its writes is recorded.
     command: String,
     typed_at: SimTime,
@@ -220,7 +219,7 @@ impl Exercises {
             plan.title.clone_from(&exercise_session.exercise.title);
             *journal = IncidentJournal {
                 text: exercise_session.text.clone(),
-                clock,
+                recorder: JournalRecorder::starting_at(clock),
                 typed_at: clock,
                 ..IncidentJournal::default()
             };
@@ -237,7 +236,7 @@ impl Exercises {
             }) else {
                 return;
             };
-            session.branches.iter_mut().for_each(|branch| branch.origin = None);
+            session.live.release_originals();
             session.timeline_mut().seek(clock);
             (session.focus, session.is_unsolved) = (Focus::Task, true);
             ui.session = Some(Box::new(session));
@@ -346,10 +345,10 @@ impl Exercises {
             return;
         };
         if exercise_session.exercise.incident.is_some()
-            && session.now() < exercise_session.journal.clock
+            && session.now() < exercise_session.journal.recorder.clock()
         {
             session.stop();
-            session.timeline_mut().seek(exercise_session.journal.clock);
+            session.timeline_mut().seek(exercise_session.journal.recorder.clock());
         }
     }
 
@@ -382,7 +381,7 @@ impl Exercises {
         journal.running_since = kubectl.has_running_command().then_some(started);
         let has_waited =
             journal.running_since.is_none() && session.now() >= started + RECORDED_WAIT;
-        let has_written = session.timeline().actions().is_save_due(journal.recorded, session.now());
+        let has_written = journal.recorder.is_due(session.timeline());
         if has_slept || has_waited || has_written {
             self.record_incident(ui, false);
         }
@@ -394,16 +393,9 @@ impl Exercises {
         else {
             return;
         };
-        let (journal, actions) = (&mut exercise_session.journal, session.timeline().actions());
-        let (command, new) =
-            (std::mem::take(&mut journal.command), actions.iter_from(journal.recorded));
-        journal.text = incident_journal::append_requests(
-            &journal.text,
-            &command,
-            new,
-            (journal.clock, session.now()),
-        );
-        (journal.clock, journal.recorded) = (journal.clock.max(session.now()), actions.len());
+        let journal = &mut exercise_session.journal;
+        let command = std::mem::take(&mut journal.command);
+        journal.text = journal.recorder.record(&journal.text, &command, session.timeline());
         let (file, text) = (exercise_session.exercise.desk_file(), journal.text.clone());
         if is_checked {
             journal.checked = Some(text.clone());

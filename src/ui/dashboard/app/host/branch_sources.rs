@@ -4,10 +4,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::course::exercise_attempt::FIRST_SEED;
 use crate::dashboard::app::App;
-use crate::dashboard::app::open_scenario_state::{Branch, ComparisonBase};
-use crate::runner::{RunOptions, Timeline};
+use crate::dashboard::app::open_scenario_state::{ComparisonBase, scenario_origin};
+use crate::runner::{Branch, RunOptions, Timeline};
 use crate::scenario::Plan;
 
 /// One branch of a run.
@@ -33,8 +32,9 @@ pub struct BranchSelection {
 impl App {
     /// The number of user actions in each branch. It changes whenever [`App::branch_sources`] does.
     pub fn branch_action_counts(&self) -> Vec<usize> {
-        let branches = self.ui.session.iter().flat_map(|session| &session.branches);
-        branches.map(|branch| branch.timeline.actions().len()).collect()
+        let Some(session) = &self.ui.session else { return Vec::new() };
+        let count = |number| Some(session.live.branch(number)?.timeline().actions().len());
+        (0..session.live.branch_count()).filter_map(count).collect()
     }
 
     pub fn branch_selection(&self) -> Option<BranchSelection> {
@@ -43,22 +43,22 @@ impl App {
             Some(ComparisonBase::Branch(number)) => Some(number),
             Some(ComparisonBase::Moment(..)) | None => None,
         };
-        Some(BranchSelection { current: session.current, compared })
+        Some(BranchSelection { current: session.live.current_number(), compared })
     }
 
     /// Each branch, or `None` for one that cannot be written as a scenario.
     pub fn branch_sources(&self) -> Vec<Option<BranchSource>> {
-        let source = |branch: &Branch| {
-            let (run, text) = (branch.timeline.known(), branch.text.as_deref()?);
-            let text = if run.actions().is_empty() {
-                run.with_trial_times(text)
-            } else {
-                run.session_source(text)?
-            };
-            let (name, is_original) = (branch.name.clone(), branch.origin.is_some());
-            Some(BranchSource { name, text, is_original, remedy: branch.remedy })
+        let Some(session) = &self.ui.session else { return Vec::new() };
+        let source = |number: usize| {
+            let branch = session.live.branch(number)?;
+            Some(BranchSource {
+                name: branch.name().to_owned(),
+                text: session.live.text(number)?,
+                is_original: branch.is_original(),
+                remedy: branch.remedy_for(),
+            })
         };
-        self.ui.session.iter().flat_map(|session| &session.branches).map(source).collect()
+        (0..session.live.branch_count()).map(source).collect()
     }
 
     /// Replaces the branches of the open run. Each comes with the plan that was loaded from its source.
@@ -71,23 +71,20 @@ impl App {
     ) -> Result<(), String> {
         let count = sources.len();
         let Some(session) = &mut self.ui.session else { return Ok(()) };
-        if selection.current >= count {
-            return Ok(());
-        }
         let mut branches = Vec::new();
         for (source, plan) in sources {
             let timeline = Timeline::new(plan, RunOptions::default());
-            branches.push(Branch {
-                name: source.name,
-                text: Some(source.text),
-                timeline: timeline.map_err(|error| error.to_string())?,
-                origin: source.is_original.then_some((None, FIRST_SEED)),
-                remedy: source.remedy.filter(|number| *number < count),
-            });
+            let timeline = timeline.map_err(|error| error.to_string())?;
+            let branch = Branch::new(Some(source.text), timeline)
+                .with_name(&source.name)
+                .with_origin(source.is_original.then(|| scenario_origin(None)))
+                .with_remedy_for(source.remedy.filter(|number| *number < count));
+            branches.push(branch);
         }
-        session.stop();
-        (session.branches, session.current) = (branches, selection.current);
-        session.clear_branch_specific_targets();
+        if session.live.replace_branches(branches, selection.current) {
+            session.stop();
+            session.clear_branch_specific_targets();
+        }
         Ok(())
     }
 

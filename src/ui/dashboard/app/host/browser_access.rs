@@ -2,7 +2,7 @@
 
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
-use crate::runner::{SeekTarget, Timeline, TimelinePosition};
+use crate::runner::{SeekTarget, Session, Timeline, TimelinePosition};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
 
@@ -38,13 +38,18 @@ impl App {
     /// The branch that is currently shown.
     pub fn current_branch(&self) -> Option<CurrentBranch<'_>> {
         let session = self.ui.session.as_ref()?;
-        let branch = session.branches.get(session.current)?;
+        let branch = session.live.current_branch();
         Some(CurrentBranch {
-            name: &session.name,
-            text: branch.text.as_deref(),
-            timeline: &branch.timeline,
+            name: session.name(),
+            text: branch.source(),
+            timeline: branch.timeline(),
             view: VIEWS.get(session.view)?.id,
         })
+    }
+
+    /// The open run with its branches.
+    pub fn live_session(&self) -> Option<&Session> {
+        self.ui.session.as_ref().map(|session| &session.live)
     }
 
     /// The playback speed as a localized label.

@@ -2,7 +2,7 @@
 
 use crate::dashboard::page_model::Role;
 use crate::kernel::Span;
-use crate::runner::Timeline;
+use crate::runner::{ExtensionProgress, Session, Timeline, WriteOutcome};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::serve::ServeCommandText;
@@ -10,7 +10,6 @@ use crate::ui_texts::serve::ServeCommandText;
 use super::lend_timeline_to_clients::ClientPosition;
 use crate::dashboard::app::menus::prompt_overlay::PromptKind;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
-use crate::dashboard::app::playback::run_extension::catch_up;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::app::{App, HostEffect};
 
@@ -23,8 +22,6 @@ pub(in crate::app) struct ServerSession {
     /// The shell commands that select the kubeconfig.
     lines: Vec<String>,
     position: Option<ClientPosition>,
-    /// The longer run that is being replayed in batches, and where the current run stood at the last batch.
-    extension: Option<(ClientPosition, Timeline)>,
 }
 
 impl UiState {
@@ -52,15 +49,14 @@ impl UiState {
 impl App {
     /// The name of the open scenario, and the current timeline.
     pub fn timeline(&self) -> Option<(&str, &Timeline)> {
-        self.ui.session.as_ref().map(|session| (session.name.as_str(), session.timeline()))
+        self.ui.session.as_ref().map(|session| (session.name(), session.timeline()))
     }
 
     /// Called when the host has executed [`HostEffect::Serve`]. Switches to real-time speed, which clients
     /// expect.
     pub fn on_server_started(&mut self, server: &str, file: &str, lines: Vec<String>) {
         let (server, file) = (server.to_owned(), file.to_owned());
-        self.ui.server =
-            Some(ServerSession { server, file, lines, position: None, extension: None });
+        self.ui.server = Some(ServerSession { server, file, lines, position: None });
         self.set_speed(1);
         self.show_server_details();
     }
@@ -68,15 +64,15 @@ impl App {
     pub fn on_server_stopped(&mut self) {
         self.ui.server = None;
         if let Some(session) = &mut self.ui.session {
-            (session.is_served, session.snapshot) = (false, None);
+            session.is_served = false;
         }
         self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.display.lang));
     }
 
-    /// Calls `pump` with the timeline and a flag that indicates whether it was rewound or switched to another
+    /// Calls `pump` with the session and a flag that indicates whether it was rewound or switched to another
     /// branch since the last call. Does nothing during a seek, or while the run is being extended.
     /// Returns true if the screen changed.
-    pub fn serve(&mut self, pump: impl FnOnce(&mut Timeline, bool)) -> bool {
+    pub fn serve(&mut self, pump: impl FnOnce(&mut Session, bool) -> WriteOutcome) -> bool {
         if self.is_served() {
             self.exercises.seek_to_journal_end(&mut self.ui);
         }
@@ -85,34 +81,24 @@ impl App {
         };
         let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
         let name = KubectlPromptText::ClientsBranch.text(self.ui.display.lang);
-        let pending = self.ui.server.as_mut().and_then(|serving| serving.extension.take());
-        let pending = pending.filter(|(position, _)| !self.ui.is_rewound_since(*position));
         let Some(session) = &mut self.ui.session else { return false };
         session.is_served = true;
-        let extension = session.extension(pending.map(|(_, extended)| extended));
-        let is_extended = extension.is_some();
-        if let Some(mut extended) = extension {
-            if !catch_up(&mut extended, session.timeline(), session.first_batch_size()) {
-                // Clients wait, because the current run has no time left for their writes.
-                if let Some(serving) = &mut self.ui.server {
-                    serving.extension = Some((before, extended));
-                }
-                return true;
-            }
-            session.continue_with(extended, name);
+        let extension = session.extend_by_batch(session.first_batch_size(), name);
+        if extension == ExtensionProgress::Pending {
+            // Clients wait, because the current run has no time left for their writes.
+            return true;
         }
-        let changes = session.with_timeline_mut(name, |timeline| {
-            pump(timeline, is_rewound);
-            None
-        });
+        let is_extended = extension != ExtensionProgress::Unchanged;
+        let outcome = session.lend_session(name, |live| pump(live, is_rewound));
+        let has_written = outcome != WriteOutcome::Unchanged;
         let position = self.ui.client_position();
         if let Some(serving) = &mut self.ui.server {
             serving.position = position;
         }
-        if changes.has_written {
+        if has_written {
             self.notify_last_action();
         }
-        self.poll_kubectl() || is_extended || changes.has_written || position != Some(before)
+        self.poll_kubectl() || is_extended || has_written || position != Some(before)
     }
 
     /// The playback speed as a multiple of real time, at least 1.

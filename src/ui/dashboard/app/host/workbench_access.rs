@@ -12,7 +12,7 @@ use crate::dashboard::views::{capitalize_sentence, figure_models};
 use crate::kernel::{SimTime, Span};
 use crate::narration::client_names::with_declared_client_name;
 use crate::prompt_shell::last_job_turn;
-use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
+use crate::runner::{SeekTarget, UserAction, format_time_field};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::Action;
 use crate::scenario::{Plan, parse_action, parse_live_action};
@@ -53,10 +53,7 @@ impl OpenScenario {
     pub(in crate::app) fn perform_step(&mut self, step: &str, lang: Lang) -> Result<(), String> {
         let step = &with_declared_client_name(step, self.timeline().run());
         let action = parse_live_action(step, &self.current_cluster_state(), lang)?;
-        self.with_timeline_mut(step, |timeline| {
-            timeline.act(UserAction::new(action, step));
-            None
-        });
+        self.lend_session(step, |live| live.perform(UserAction::new(action, step)));
         Ok(())
     }
 }
@@ -85,16 +82,16 @@ impl App {
             |text: Option<&str>| text.is_some_and(|text| text.contains(CURRENT_MANIFEST));
         let (end, until) = (opened.plan.until, opened.plan.until + RUN_EXTENSION);
         Arc::make_mut(&mut opened.plan).until = until;
-        let field = format!("\"{}\"", until.since(SimTime::ZERO));
+        let field = format_time_field(until);
         opened.text = opened.text.and_then(|text| with_field(&text, &["until"], &field));
         // Reuse the previous run if it is an unmodified run of this scenario's whole script. The scenes of a
         // chapter often share a scenario, and this avoids simulating it again.
         let previous = self.ui.session.take_if(|session| {
             let run = session.timeline().run();
-            let is_same = session.name == opened.name
+            let is_same = session.name() == opened.name
                 && run.sim().seed() == opened.plan.seed
                 && run.plan().steps.len() == opened.plan.steps.len()
-                && has_current_manifest(session.branches[0].text.as_deref())
+                && has_current_manifest(session.live.first_branch().source())
                     == has_current_manifest(opened.text.as_deref());
             session.is_scratch && is_same && !session.is_changed()
         });
@@ -104,7 +101,8 @@ impl App {
         self.kubectl.reset();
         if let Some(session) = &mut self.ui.session {
             session.enter_reading_mode();
-            (session.is_scratch, session.branches[0].origin) = (true, None);
+            session.is_scratch = true;
+            session.live.release_originals();
             if let Some(mut previous) = previous.filter(|old| old.timeline().end() == until) {
                 std::mem::swap(session.timeline_mut(), previous.timeline_mut());
             }
@@ -177,28 +175,13 @@ impl App {
     /// Errors: a step is malformed. The run is then unchanged.
     pub fn replace_actions(&mut self, steps: &[(u64, String)], end: SimTime) -> Result<(), String> {
         let Some(session) = &mut self.ui.session else { return Ok(()) };
-        let mut plan = Arc::clone(session.timeline().run().plan());
-        let is_longer = end > plan.until;
-        if is_longer {
-            Arc::make_mut(&mut plan).until = end;
-        }
-        let mut timeline = if is_longer || !session.timeline().actions().is_empty() {
-            Timeline::new(plan, RunOptions::default()).map_err(|error| error.to_string())?
-        } else {
-            session.timeline().clone()
-        };
+        let mut actions = Vec::new();
         for (nanos, step) in steps {
             let action = parse_action(step, self.ui.display.lang)?;
-            timeline.seek(SimTime::from_nanos(nanos.saturating_sub(1)));
-            timeline.act(UserAction::new(action, step));
+            actions.push((SimTime::from_nanos(*nanos), UserAction::new(action, step)));
         }
+        session.live.replace_actions(actions, end).map_err(|error| error.to_string())?;
         session.stop();
-        let branch = &mut session.branches[session.current];
-        if let Some(text) = branch.text.take_if(|_| is_longer) {
-            branch.text =
-                with_field(&text, &["until"], &format!("\"{}\"", end.since(SimTime::ZERO)));
-        }
-        (branch.timeline, branch.origin, session.snapshot) = (timeline, None, None);
         self.kubectl.stop_command();
         Ok(())
     }
@@ -208,17 +191,15 @@ impl App {
         let Some(session) = &mut self.ui.session else { return };
         let mut plan = Plan::clone(session.timeline().run().plan());
         (plan.steps, plan.expect, plan.bookmarks) = Default::default();
-        // Cannot fail: this cluster has been built before.
-        let Ok(timeline) = Timeline::new(Arc::new(plan), RunOptions::default()) else { return };
-        session.stop();
-        let branch = &mut session.branches[session.current];
         let clear = |text: String, field: &&str| with_field(&text, &[field], "[]");
-        branch.text = branch
-            .text
-            .take()
-            .and_then(|text| ["steps", "expect", "bookmarks"].iter().try_fold(text, clear));
+        let source = session.live.current_branch().source();
+        let source = source
+            .and_then(|text| ["steps", "expect", "bookmarks"].iter().try_fold(text.into(), clear));
+        // Cannot fail: this cluster has been built before.
+        let _ = session.live.restart(plan, source);
+        session.stop();
         // Clear `is_scratch`, so that no other scene reuses this modified run.
-        (branch.timeline, session.snapshot, session.is_scratch) = (timeline, None, false);
+        session.is_scratch = false;
         session.max_lookahead_step = Some(0);
     }
 

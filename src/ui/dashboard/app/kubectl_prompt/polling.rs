@@ -6,6 +6,7 @@ use crate::dashboard::page_model::Role;
 use crate::kernel::SimTime;
 use crate::narration::number_format::compact_duration;
 use crate::prompt_shell::{Output, Status, screen_text};
+use crate::runner::WriteOutcome;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
@@ -87,7 +88,7 @@ impl KubectlPrompt {
         if !shell.take_extension_request() {
             return false;
         }
-        self.extended_branch = Some(session.current);
+        self.extended_branch = Some(session.live.current_number());
         let line = shell.masked_line(session.timeline().run());
         session.start_extension(&line.chars().take(BRANCH_NAME_CHARS).collect::<String>())
     }
@@ -97,9 +98,9 @@ impl KubectlPrompt {
         let (Some(branch), Some(session)) = (self.extended_branch.take(), &ui.session) else {
             return;
         };
-        let has_branched = session.continues == Some((branch, session.current));
+        let has_branched = session.live.continues(branch);
         if has_branched && !(session.is_scratch && session.is_reading) {
-            let args = [("number", (session.current + 1).to_string())];
+            let args = [("number", (session.live.current_number() + 1).to_string())];
             self.print(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
         }
     }
@@ -109,28 +110,26 @@ impl KubectlPrompt {
         let (Some(shell), Some(session)) = (shell, &mut ui.session) else { return false };
         let name: String = self.command_line.chars().take(BRANCH_NAME_CHARS).collect();
         // An exercise is graded up to its own end.
-        shell.can_extend_run = self.exercise_id.is_none() && session.has_room_to_extend();
-        let changes = session.with_timeline_mut(&name, |timeline| {
-            shell.poll(timeline);
-            // The first write discards all later actions, so there is at most one branch.
-            shell.take_branches().pop()
-        });
+        shell.can_extend_run = self.exercise_id.is_none() && session.live.has_room_to_extend();
+        let outcome =
+            session.lend_session(&name, |live| live.write(|timeline| shell.poll(timeline)).1);
+        let has_written = outcome != WriteOutcome::Unchanged;
+        let has_branched = outcome == WriteOutcome::Branched;
         // A job gets a turn after each step of playback, and playing from event to event skips the time between.
-        if changes.has_written && shell.has_background_job() && session.pace == PlaybackSpeed::Facts
-        {
+        if has_written && shell.has_background_job() && session.pace == PlaybackSpeed::Facts {
             session.pace = PlaybackSpeed::default();
         }
-        let branch = &mut session.branches[session.current];
-        if changes.has_branched
-            && let Some(last) = branch.timeline.actions().last()
+        if has_branched
+            && let Some(last) = session.timeline().actions().last()
             && let Some(command) = last.action.typed_command()
         {
             // The typed line may hold a secret, which the journaled text hides.
-            branch.name = command.chars().take(BRANCH_NAME_CHARS).collect();
+            let name: String = command.chars().take(BRANCH_NAME_CHARS).collect();
+            session.live.name_branch(&name);
         }
         // A scene of the web workbench has no list of branches. It offers Undo instead.
-        if changes.has_branched && !(session.is_scratch && session.is_reading) {
-            let args = [("number", (session.current + 1).to_string())];
+        if has_branched && !(session.is_scratch && session.is_reading) {
+            let args = [("number", (session.live.current_number() + 1).to_string())];
             self.output
                 .print_line(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
         }
@@ -154,6 +153,6 @@ impl KubectlPrompt {
             shell.restart_shell();
             self.close();
         }
-        changes.has_written || !outputs.is_empty()
+        has_written || !outputs.is_empty()
     }
 }

@@ -142,7 +142,7 @@ impl LessonNavigator {
         self.open_step_scenario(cx.ui, &figure.scenario, RUN_EXTENSION);
         let Some(session) = &mut cx.ui.session else { return };
         // A figure does not need the unchanged run, so actions modify this branch instead of forking it.
-        session.branches[0].origin = None;
+        session.live.release_originals();
         (session.is_scratch, session.is_figure) = (true, true);
         session.pace = playback_speed(figure);
         session.show_scene_view(Some(&figure.view));

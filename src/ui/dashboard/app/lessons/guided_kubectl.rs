@@ -81,7 +81,7 @@ impl LessonNavigator {
         self.open_step_scenario(ui, &commands.moment.scenario, RUN_EXTENSION);
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return };
         // This is a scratch run, so writes don't need a new branch.
-        session.branches.iter_mut().for_each(|branch| branch.origin = None);
+        session.live.release_originals();
         session.is_scratch = true;
         session.show_scene_view(commands.marks.view.as_deref());
         guide.phase = WatchPhase::Finding { plays: false };

@@ -130,7 +130,7 @@ impl LessonNavigator {
     ) {
         let cached = self.guide.as_mut().and_then(|guide| guide.cached_session.take());
         ui.session = cached.filter(|session| {
-            short_name(&session.name) == watch.scenario && session.scenes.seed == watch.marks.seed
+            short_name(session.name()) == watch.scenario && session.scenes.seed == watch.marks.seed
         });
         match &mut ui.session {
             Some(session) => {
@@ -245,7 +245,7 @@ impl GuidedPath {
         };
         // The frame search runs within a single tick, and in the original run even after a fork. So simulate that
         // run up to the bookmark in earlier ticks.
-        let original = &mut session.branches[0].timeline;
+        let original = session.live.timeline_of_mut(0);
         if !marks.shows.is_empty() && original.frontier().at < bookmark && original.explore(steps) {
             return WatchPhase::Finding { plays };
         }

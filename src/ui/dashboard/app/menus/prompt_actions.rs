@@ -6,7 +6,9 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::prompt_shell::parse_typed_step;
-use crate::runner::{ForkChange, MultiSeedEvaluation, SeedPredicateIntervals, UserAction};
+use crate::runner::{
+    ForkChange, MultiSeedEvaluation, SeedPredicateIntervals, UserAction, WriteOutcome,
+};
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
@@ -371,7 +373,7 @@ impl App {
     pub fn apply(&mut self, source: &str, sources: &dyn Sources) {
         let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else { return };
-        let result = parse_action_with_objects(source, &session.name, sources, lang);
+        let result = parse_action_with_objects(source, session.name(), sources, lang);
         let result = result.and_then(|(action, objects)| {
             self.apply_user_action(UserAction { objects, ..UserAction::new(action, source) })
         });
@@ -394,13 +396,11 @@ impl App {
         self.exercises.offer_to_save_action(&mut self.ui, at, &action);
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         let is_fault = super::action_menu::is_fault(action.action.word());
-        if session.branches[session.current].origin.is_some() {
-            self.ui.fork(source, ForkChange::Act(Box::new(action)))?;
+        let lang = self.ui.display.lang;
+        let miss = session.timeline().run().describe_missing_target(&action.action, lang);
+        if session.lend_session(&source, |live| live.perform(action)) == WriteOutcome::Branched {
+            self.ui.show_new_branch(None);
         } else {
-            session.saved = false;
-            let (timeline, lang) = (session.timeline_mut(), self.ui.display.lang);
-            let miss = timeline.run().describe_missing_target(&action.action, lang);
-            timeline.act(action);
             let done = || DashboardText::Did.fill(lang, &[("words", source)]);
             self.tell(Role::Act, miss.unwrap_or_else(done));
         }

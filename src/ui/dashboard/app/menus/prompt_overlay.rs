@@ -343,13 +343,13 @@ impl UiState {
             self.notify(Role::Unknown, self.words().text(DashboardText::NothingToSave));
             return;
         }
-        if session.branches[session.current].text.is_none() {
+        if session.live.current_branch().source().is_none() {
             self.notify(Role::Unknown, DashboardText::NoScenarioText.text(lang));
             return;
         }
         let name = format!(
             "{}-oturum.ron",
-            crate::dashboard::app::open_scenario_state::short_name(&session.name)
+            crate::dashboard::app::open_scenario_state::short_name(session.name())
         );
         self.open_prompt(
             PromptKind::Save,

@@ -8,15 +8,14 @@ use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
 use crate::observe::Observation;
 use crate::runner::{
-    MultiSeedEvaluation, PredicateSearch, SearchStatus, SeedPredicateIntervals, SeekTarget,
-    TimeMarker, Timeline, TimelinePosition, TimelinePreview,
+    ExtensionProgress, MultiSeedEvaluation, PredicateSearch, SearchStatus, SeedPredicateIntervals,
+    SeekTarget, TimeMarker, TimelinePosition, TimelinePreview,
 };
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Lang, fold_case_and_diacritics};
 
 use super::goto_parser::{self, GotoTarget};
 use super::playback_controls::BATCH_STEPS;
-use super::run_extension::catch_up;
 use super::seek_to_fact::{BackwardSearch, ForwardSearch};
 use crate::dashboard::app::App;
 use crate::dashboard::app::lecture::StopSeek;
@@ -50,9 +49,8 @@ pub(in crate::app) enum PendingSeek {
     Moment(Box<TimelinePreview>, String),
     /// Evaluates a query with many random seeds, without moving the timeline cursor.
     Seeds(Box<MultiSeedEvaluation>, String),
-    /// Replays the run in this timeline, which has a later end, and then switches to it. The text names the
-    /// branch that an original run needs.
-    Extension(Box<Timeline>, String),
+    /// Gives the run a later end. The text names the branch that an original run needs.
+    Extension(String),
 }
 
 /// A notice shown to the user.
@@ -157,11 +155,10 @@ impl OpenScenario {
                 }
             },
             PendingSeek::Bookmark(search) => self.advance_to_bookmark(search, steps),
-            PendingSeek::Extension(extended, name) => {
-                if !catch_up(extended, self.timeline(), steps) {
+            PendingSeek::Extension(name) => {
+                if self.extend_by_batch(steps, name) == ExtensionProgress::Pending {
                     return SeekProgress::Pending;
                 }
-                self.continue_with(Timeline::clone(extended), name);
                 SeekProgress::done(None)
             }
             PendingSeek::Moment(probe, name) => {
@@ -295,7 +292,7 @@ impl OpenScenario {
             return true;
         };
         self.following = Some((number, now));
-        let arrived = self.branches[number].timeline.go_on(SeekTarget::Time(now), steps);
+        let arrived = self.live.timeline_of_mut(number).go_on(SeekTarget::Time(now), steps);
         if arrived {
             self.following = None;
         }
@@ -305,7 +302,7 @@ impl OpenScenario {
     /// Returns the branch that has to catch up, and its target time.
     pub(super) fn lagging_branch(&self) -> Option<(usize, SimTime)> {
         let Some(ComparisonBase::Branch(number)) = self.comparison else { return None };
-        let timeline = &self.branches.get(number)?.timeline;
+        let timeline = self.live.branch(number)?.timeline();
         // The branch may end earlier than this one, which serving has extended.
         let (at, now) = (timeline.cursor().at, self.now().min(timeline.end()));
         (at != now || self.following == Some((number, now))).then_some((number, now))

@@ -117,7 +117,7 @@ impl OpenScenario {
             self.advance_compared_branch(self.batch_size());
         } else if let Some(number) = self.unexplored_branch() {
             let steps = self.batch_size();
-            self.branches[number].timeline.explore(steps);
+            self.live.timeline_of_mut(number).explore(steps);
         } else if self.playing {
             return self.advance_playback(elapsed);
         } else if self.should_simulate_ahead() {

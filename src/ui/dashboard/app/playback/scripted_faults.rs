@@ -1,8 +1,6 @@
 //! Removes the scenario's later steps from a lesson's run. Where they stay, announces them once the user has
 //! changed the run, because the two add up.
 
-use std::sync::Arc;
-
 use crate::course::script_end::cut_script;
 use crate::dashboard::app::App;
 use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
@@ -12,7 +10,6 @@ use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format::compact_timestamp;
-use crate::runner::{RunOptions, Timeline};
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::{StepEffect, action_label};
 use crate::ui_texts::dashboard::views::election::ScriptedFaultText;
@@ -57,13 +54,10 @@ impl ScriptedStep<'_> {
 impl OpenScenario {
     /// Removes the scenario's steps after `at`. If there are any, the run starts again at time zero.
     pub(in crate::app) fn end_script_at(&mut self, at: SimTime) {
-        let branch = &mut self.branches[self.current];
-        let Some(cut) = cut_script(branch.timeline.run().plan(), branch.text.as_deref(), at) else {
-            return;
-        };
+        let source = self.live.current_branch().source();
+        let Some(cut) = cut_script(self.timeline().run().plan(), source, at) else { return };
         // Cannot fail: this cluster has been built before.
-        let Ok(timeline) = Timeline::new(Arc::new(cut.plan), RunOptions::default()) else { return };
-        (branch.timeline, branch.text, self.snapshot) = (timeline, cut.text, None);
+        let _ = self.live.restart(cut.plan, cut.text);
         self.stop();
     }
 

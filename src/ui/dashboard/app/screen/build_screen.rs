@@ -1,5 +1,6 @@
 //! Builds a screen from the dashboard's state.
 
+mod comparison_page;
 mod replayed_pages;
 mod view_context;
 
@@ -10,14 +11,10 @@ use crate::dashboard::page_model::{Page, Role, SizeTier, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, tier_for_screen_size};
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::dashboard::view_context::{TextFilter, ViewContext};
-use crate::dashboard::views::{
-    VIEWS, build_comparison_page, election_page, raft_page, side_panel_blocks,
-};
+use crate::dashboard::view_context::TextFilter;
+use crate::dashboard::views::{VIEWS, election_page, raft_page, side_panel_blocks};
 use crate::kernel::SimTime;
 use crate::narration::explanation::Subject;
-use crate::narration::number_format;
-use crate::runner::compare;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText as Exercise;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -373,7 +370,7 @@ impl App {
         let highlights = focus == Focus::Main && VIEWS[session.view].lights_choice;
         let selection = selected_target(session, focus).cloned();
         Some(PageKey {
-            branch: session.current,
+            branch: session.live.current_number(),
             hides_answers: session.hides_answers(),
             asks_prediction: focus == Focus::Lesson && session.notes_ask(),
             step: cursor.step,
@@ -393,7 +390,7 @@ impl App {
             comparing: match (&session.comparison, focus) {
                 (Some(ComparisonBase::Branch(number)), Focus::Main) => {
                     let step =
-                        session.branches.get(*number).map(|branch| branch.timeline.cursor().step);
+                        session.live.branch(*number).map(|branch| branch.timeline().cursor().step);
                     // The outcome changes once the rest of the run has been simulated.
                     let mode = (session.shows_field_diff, session.unexplored_branch());
                     Some((format!("{number} {mode:?}"), step.unwrap_or(0)))
@@ -470,31 +467,5 @@ impl App {
         };
         let always = tier_for_screen_size(self.ui.display.size) >= SizeTier::Wide;
         session.explained.clone().or_else(|| if always { selection() } else { None })
-    }
-
-    fn comparison_page(
-        &self,
-        session: &OpenScenario,
-        other: &ComparisonBase,
-        cx: &ViewContext<'_>,
-    ) -> Page {
-        let now = number_format::format_timestamp(self.ui.display.lang, session.now());
-        if let Some(other) = session.outcome_comparison_branch() {
-            return self.ui.outcome_comparison_page(session, other);
-        }
-        match other {
-            ComparisonBase::Moment(name, baseline) => {
-                let diff = compare(baseline, cx.seen);
-                build_comparison_page(cx, (name, &now), &diff)
-            }
-            ComparisonBase::Branch(number) => {
-                let baseline =
-                    session.branches.get(*number).and_then(|branch| branch.timeline.run().seen());
-                let diff = baseline.map(|baseline| compare(baseline, cx.seen)).unwrap_or_default();
-                let (left, right) =
-                    (self.ui.branch_name(*number), self.ui.branch_name(session.current));
-                build_comparison_page(cx, (&left, &right), &diff)
-            }
-        }
     }
 }

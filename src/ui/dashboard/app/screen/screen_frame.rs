@@ -83,8 +83,13 @@ impl App {
                 Role::Faint,
                 format!("  {}", DashboardText::TopSeed.fill(lang, &[("seed", seed)])),
             );
-        if session.current > 0 || session.branches.len() > 1 && !self.exercises.is_open() {
-            top = top.and(Role::Mark, format!("  {}", self.ui.branch_name(session.current)));
+        if session.live.current_number() > 0
+            || session.live.branch_count() > 1 && !self.exercises.is_open()
+        {
+            top = top.and(
+                Role::Mark,
+                format!("  {}", self.ui.branch_name(session.live.current_number())),
+            );
         }
         if let Some(serving) = self.server_status_text() {
             top = top.and(Role::Good, format!("  {serving}"));
@@ -96,8 +101,13 @@ impl App {
     pub(in crate::app) fn title(&self) -> Text {
         let Some(session) = &self.ui.session else { return Text::default() };
         let mut title = Text::plain(session.timeline().run().plan().title.as_str());
-        if session.current > 0 || session.branches.len() > 1 && !self.exercises.is_open() {
-            title = title.and(Role::Mark, format!(" · {}", self.ui.branch_name(session.current)));
+        if session.live.current_number() > 0
+            || session.live.branch_count() > 1 && !self.exercises.is_open()
+        {
+            title = title.and(
+                Role::Mark,
+                format!(" · {}", self.ui.branch_name(session.live.current_number())),
+            );
         }
         if session.is_seeking() {
             let label =

@@ -1,19 +1,18 @@
 //! Shows the result of grading an exercise.
 
-use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::exercise_schema::ExerciseKind;
 use crate::course::{ExerciseAttempt, GradedRun};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
-use crate::dashboard::app::open_scenario_state::{Branch, LoadedScenario, OpenScenario};
+use crate::dashboard::app::open_scenario_state::{LoadedScenario, OpenScenario, scenario_origin};
 use crate::dashboard::app::scene_view::is_raft_exercise;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, SeedResults, TaskItem, next_exercise};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::runner::{RunOptions, Timeline};
+use crate::runner::{Branch, RunOptions, Timeline};
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
@@ -123,16 +122,11 @@ impl Exercises {
                 session.focus = Focus::Task;
                 for case in cases {
                     let name = case.case.clone().unwrap_or_default();
-                    let origin = Some((case.case, FIRST_SEED));
+                    let origin = Some(scenario_origin(case.case));
                     // Cannot fail: the grader has already built this plan.
                     if let Ok(timeline) = Timeline::new(case.plan, RunOptions::default()) {
-                        session.branches.push(Branch {
-                            name,
-                            text: None,
-                            timeline,
-                            origin,
-                            remedy: None,
-                        });
+                        let branch = Branch::new(None, timeline).with_name(&name);
+                        session.live.add_branch(branch.with_origin(origin));
                     }
                 }
                 // Hide future timeline markers and notes, so that they do not reveal the answers.
