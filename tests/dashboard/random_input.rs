@@ -319,6 +319,26 @@ fn ctrl_c_cancels_an_action_at_the_end_of_a_long_run() {
 
     let (_, timeline) = app.timeline().unwrap();
     assert!(timeline.end() == end && timeline.actions().is_empty());
+    let screen = sentences(&app.screen()).join("\n");
+    assert!(screen.contains("crash(node(\"n1\"))"), "{screen}");
+}
+
+#[test]
+fn action_at_the_end_of_a_long_run_survives_a_click_and_quitting() {
+    for is_quitting in [false, true] {
+        let (mut app, end) = at_end_of_long_lesson();
+        send(&mut app, &Input::Keys(":do space crash(node(\"n1\")) enter"));
+        app.scrub(0);
+        if is_quitting {
+            app.finish_deferred_action();
+        }
+        send(&mut app, &Input::Wait);
+
+        let (_, timeline) = app.timeline().unwrap();
+        let times: Vec<SimTime> = timeline.actions().iter().map(|(at, _)| at).collect();
+        assert_eq!(times, [end + Span::nanos(1)]);
+        assert_eq!(timeline.cursor().at < end, !is_quitting);
+    }
 }
 
 #[test]

@@ -44,6 +44,22 @@ crate::texts! {
             tr: "{error}; oturum şimdilik {file} dosyasına kaydediliyor",
             en: "{error}; for now the session is saved in {file}",
         },
+        SessionContinuesBeside {
+            tr: "{other} dosyasını başka biri değiştirdi; o dosyaya dokunulmadı. Bu oturum {file} dosyasında sürüyor.",
+            en: "Someone else has written {other}, so it is left as it is. This session continues in {file}.",
+        },
+        NewerSessionCopy {
+            tr: "Bu klasördeki bir oturum diske yazılamamıştı; daha yeni kopyasını sürdürmek için: prova shell --resume {shell_file}",
+            en: "A session of this folder could not be written; to continue its newer copy: prova shell --resume {shell_file}",
+        },
+        PromptFilesNotKept {
+            tr: "Komut satırında yazdığınız dosyalar oturumla birlikte saklanamadı: {why}. Birini diske yazmak için: save DOSYA",
+            en: "The prompt's files cannot be kept with the session: {why}. To keep one: save FILE",
+        },
+        PromptFileRenamed {
+            tr: "Klasörde daha yeni bir {file} var; oturumdaki hâli artık {copy} adında.",
+            en: "The folder has a newer {file}; the session's version is now {copy}.",
+        },
         SessionInMemory {
             tr: "{error}; son değişiklikler şimdilik yalnızca bellekte. Yazma yeniden denenecek; başka bir yere kaydetmek için: {command}",
             en: "{error}; the latest changes are only in memory for now. Writing is retried; to save elsewhere: {command}",

@@ -136,7 +136,8 @@ pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
 pub use runtime::is_bare_word;
 pub use session::{
-    Branch, BranchOrigin, ExtensionProgress, Session, WriteOutcome, format_time_field,
+    Branch, BranchNotes, BranchOrigin, ExtensionProgress, OPEN_END, Session, WriteOutcome,
+    format_time_field, session_as_scenario,
 };
 pub use shrink::shrink;
 pub use state_diff::{ObjectDiffKind, ObjectDifference, compare, differing_fields};

@@ -7,23 +7,32 @@
 //! |---|---|
 //! | `branch` | one history of the run, with its source |
 //! | `extension` | giving a run a later end |
-//! | `text` | a branch as a scenario |
+//! | `text` `saved` | a branch as a scenario; the user's part of that text |
 
 mod branch;
 mod extension;
+mod saved;
 mod text;
 
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
 use crate::kernel::{SimTime, Span};
-use crate::scenario::plan::Plan;
+use crate::scenario::plan::{APPLY_AT, Plan};
 use crate::{ForkChange, RunOptions, Timeline, UserAction};
 
 pub use branch::{Branch, BranchOrigin};
 pub use extension::ExtensionProgress;
 use extension::PendingExtension;
+use saved::SavedSession;
+pub use saved::{BranchNotes, session_as_scenario};
 pub use text::format_time_field;
+
+/// The end of a run that has no limit. A hundred years is small enough that timers cannot overflow the clock.
+pub const OPEN_END: SimTime = SimTime::from_secs(100 * 365 * 24 * 3600);
+
+/// A second after the plan's manifests are applied.
+const APPLIED_AT: SimTime = SimTime::from_secs(APPLY_AT.as_secs() + 1);
 
 /// What a call of [`Session::write`] did. A later variant includes the earlier ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,8 +59,10 @@ pub struct Session {
     continued: Option<usize>,
     /// The end of the scenario, if the timelines go on beyond it without a limit.
     scenario_end: Option<SimTime>,
-    /// The prompt's kubeconfig, once it has differed from the scenario's.
-    kubeconfig: Option<String>,
+    /// Whether the user has changed anything since the session was started or reopened.
+    is_touched: bool,
+    /// Whether the session has something of hers besides actions and forks, such as a bookmark or a later end.
+    has_side_changes: bool,
     extension: Option<PendingExtension>,
 }
 
@@ -61,19 +72,61 @@ impl Session {
     pub fn new(path: String, first: Branch) -> Session {
         Session {
             path,
+            has_side_changes: first.saved.is_some(),
             branches: vec![first],
             current: 0,
             continued: None,
             scenario_end: None,
-            kubeconfig: None,
+            is_touched: false,
             extension: None,
         }
     }
 
-    /// Starts a session whose timeline needs no extension. Its text ends where the run has got to, but not before
-    /// `scenario_end`, so that the whole scenario stays valid.
-    pub fn open_ended(path: String, first: Branch, scenario_end: SimTime) -> Session {
-        Session { scenario_end: Some(scenario_end), ..Session::new(path, first) }
+    /// Starts a session that needs no extension. Its text ends where the run has got to, but not before the
+    /// scenario does, so that the whole scenario stays valid. Only if `is_resumed` are the steps of a saved session
+    /// the user's; otherwise it is a scenario like any other.
+    ///
+    /// Errors: the cluster cannot be built, which never happens for a validated plan.
+    pub fn open_ended(
+        path: String,
+        source: Option<String>,
+        plan: &Plan,
+        is_resumed: bool,
+    ) -> Result<Session, BuildError> {
+        // This run has no verdict, and an observer would keep every revision for as long as it runs.
+        let options = RunOptions { seed: None, observe: false };
+        let until = plan.until.max(OPEN_END);
+        let resumed = source.as_deref().filter(|_| is_resumed);
+        let first = match resumed.and_then(|text| SavedSession::read(text, plan)) {
+            Some(saved) => {
+                // Only the dashboard starts before the manifests are applied. A client expects their objects.
+                let earliest = if saved.notes.has_fixed_end { APPLIED_AT } else { SimTime::ZERO };
+                let clock = Some(plan.resume_time().max(earliest));
+                Branch::reopen(saved, &Plan { clock, ..plan.clone() }, until, options)?
+            }
+            None => {
+                let plan = Arc::new(Plan { until, ..plan.clone() });
+                Branch::new(source, Timeline::new(plan, options)?)
+            }
+        };
+        let scenario_end = first.saved.map_or(plan.until, |saved| saved.scenario_end);
+        Ok(Session { scenario_end: Some(scenario_end), ..Session::new(path, first) })
+    }
+
+    /// The time at which the user left the current branch, if it was opened from a saved session.
+    pub fn saved_clock(&self) -> Option<SimTime> {
+        self.current_branch().saved.map(|saved| saved.clock)
+    }
+
+    /// Seeks to `at` in a session that has just been opened. If the user had rewound it, the run first gets as far
+    /// as it had been, so that it keeps its end.
+    pub fn resume_at(&mut self, at: SimTime) {
+        if let Some(saved) = self.current_branch().saved
+            && saved.end > saved.scenario_end.max(saved.clock)
+        {
+            self.timeline_mut().seek(saved.end);
+        }
+        self.timeline_mut().seek(at);
     }
 
     /// The scenario's path, against which its manifests are resolved.
@@ -130,7 +183,7 @@ impl Session {
         &self.current_branch().timeline
     }
 
-    /// The timeline of the current branch, for seeking and bookmarks. Actions go through [`Session::write`].
+    /// The timeline of the current branch, for seeking. Actions go through [`Session::write`].
     pub fn timeline_mut(&mut self) -> &mut Timeline {
         self.timeline_of_mut(self.current)
     }
@@ -154,6 +207,36 @@ impl Session {
             || savable.any(|branch| !branch.timeline.actions().is_empty())
     }
 
+    /// Whether the user has changed anything since the session was started or reopened. It stays true if she undoes
+    /// every change, because a file must then be rewritten without them.
+    pub fn is_touched(&self) -> bool {
+        self.is_touched
+    }
+
+    /// Whether the session was reopened, or has a change that is neither an action nor a fork.
+    pub fn has_side_changes(&self) -> bool {
+        self.has_side_changes
+    }
+
+    /// Records a change that is neither an action nor a fork, such as a file that was written at the prompt.
+    pub fn note_side_change(&mut self) {
+        (self.is_touched, self.has_side_changes) = (true, true);
+    }
+
+    /// Sets a bookmark at the cursor, replacing any with the same name.
+    pub fn set_bookmark(&mut self, name: &str) {
+        self.timeline_mut().set_bookmark(name);
+        self.note_side_change();
+    }
+
+    /// Replaces [`Branch::kubeconfigs`] of the current branch.
+    pub fn set_kubeconfigs(&mut self, kubeconfigs: Vec<(SimTime, String)>) {
+        if self.current_branch().kubeconfigs != kubeconfigs {
+            self.branches[self.current].kubeconfigs = kubeconfigs;
+            self.note_side_change();
+        }
+    }
+
     /// Lets `access` read and write the current timeline. The run continues on a new branch if `access` writes to an
     /// original run, or drops actions that lie after the cursor.
     pub fn write<T>(&mut self, access: impl FnOnce(&mut Timeline) -> T) -> (T, WriteOutcome) {
@@ -165,6 +248,7 @@ impl Session {
 
         let has_grown = branch.timeline.actions().len() != count;
         let abandoned = branch.timeline.take_abandoned();
+        self.is_touched |= has_grown;
         if abandoned.is_empty() {
             let outcome = if has_grown { WriteOutcome::Appended } else { WriteOutcome::Unchanged };
             return (result, outcome);
@@ -177,9 +261,9 @@ impl Session {
         (result, WriteOutcome::Branched)
     }
 
-    /// Performs an action at the cursor.
+    /// Performs an action at the cursor. Like any write, it leaves the actions after the cursor on the old branch.
     pub fn perform(&mut self, action: UserAction) -> WriteOutcome {
-        self.write(|timeline| timeline.act(action)).1
+        self.write(|timeline| timeline.act_on_new_branch(action)).1
     }
 
     /// Moves the current timeline to a new branch, and gives `previous` to the old one.
@@ -191,7 +275,8 @@ impl Session {
         }
         let (from, source) = (self.current, self.current_branch().source.clone());
         let timeline = std::mem::replace(self.timeline_mut(), previous);
-        let number = self.add_branch(Branch::new(source, timeline));
+        let kubeconfigs = self.current_branch().kubeconfigs.clone();
+        let number = self.add_branch(Branch { kubeconfigs, ..Branch::new(source, timeline) });
         self.switch_to(number);
         self.continued = Some(from);
     }
@@ -203,6 +288,7 @@ impl Session {
 
     /// Adds a branch without switching to it, and returns its number.
     pub fn add_branch(&mut self, branch: Branch) -> usize {
+        self.is_touched = true;
         self.branches.push(branch);
         self.branches.len() - 1
     }
@@ -241,6 +327,7 @@ impl Session {
         if current >= branches.len() {
             return false;
         }
+        self.has_side_changes = branches[current].saved.is_some();
         self.branches = branches;
         self.switch_to(current);
         true
@@ -294,7 +381,7 @@ impl Session {
             branch.timeline.seek(at.saturating_sub(Span::nanos(1)));
             branch.timeline.act(action);
         }
-        (branch.origin, self.extension) = (None, None);
+        (branch.origin, self.extension, self.is_touched) = (None, None, true);
         Ok(())
     }
 }

@@ -76,7 +76,7 @@ pub struct Timeline {
     pub(super) cursor: Run,
     /// The furthest simulated state, if it is ahead of the cursor.
     pub(super) frontier: Option<Box<Run>>,
-    user_bookmarks: Vec<(String, SimTime)>,
+    pub(super) user_bookmarks: Vec<(String, SimTime)>,
     /// Whether the writes of API clients wait for the clock instead of advancing it.
     pub(super) is_clock_held: bool,
     /// Whether the front end extends the run for a write near its end.
@@ -94,6 +94,17 @@ impl Timeline {
     /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Timeline, BuildError> {
         Ok(Timeline::from_run(Run::new(plan, options)?))
+    }
+
+    /// Like [`Timeline::new`], with user actions that are yet to take effect.
+    pub(super) fn with_actions(
+        plan: Arc<Plan>,
+        options: RunOptions,
+        actions: &UserActions,
+    ) -> Result<Timeline, BuildError> {
+        let mut initial = Run::new(plan, options)?;
+        initial.sync_actions(actions);
+        Ok(Timeline::from_run(initial))
     }
 
     fn from_run(mut initial: Run) -> Timeline {
@@ -410,9 +421,7 @@ impl Timeline {
         seed: u64,
     ) -> Result<Timeline, BuildError> {
         let options = RunOptions { seed: Some(seed), observe: self.cursor.seen().is_some() };
-        let mut initial = Run::new(plan, options)?;
-        initial.sync_actions(actions);
-        let mut restarted = Timeline::from_run(initial);
+        let mut restarted = Timeline::with_actions(plan, options, actions)?;
         restarted.user_bookmarks.clone_from(&self.user_bookmarks);
         Ok(restarted)
     }

@@ -44,12 +44,20 @@ impl Kubeconfig {
 
     /// Serializes the kubeconfig as YAML. Each user has a context with the same name as the user.
     pub fn to_yaml(&self) -> String {
+        self.to_yaml_in("")
+    }
+
+    /// Like [`Kubeconfig::to_yaml`], with a namespace for the current context unless it is empty.
+    pub fn to_yaml_in(&self, namespace: &str) -> String {
         let (mut contexts, mut users) = (String::new(), String::new());
-        for (user, token) in &self.users {
+        for (index, (user, token)) in self.users.iter().enumerate() {
             // A JSON string is a YAML scalar.
             let (user, token) = (Value::from(user.as_str()), Value::from(token.as_str()));
             let _ = writeln!(contexts, "- name: {user}\n  context:");
             let _ = writeln!(contexts, "    cluster: {NAME}\n    user: {user}");
+            if index == 0 && !namespace.is_empty() {
+                let _ = writeln!(contexts, "    namespace: {}", Value::from(namespace));
+            }
             let _ = writeln!(users, "- name: {user}\n  user:\n    token: {token}");
         }
         let first = Value::from(self.users.first().map_or("", |(user, _)| user));

@@ -113,6 +113,25 @@ pub(crate) fn locate(name: &str) -> String {
     }
 }
 
+/// The absolute path of the workspace.
+pub(crate) fn workspace_folder() -> PathBuf {
+    let folder = Path::new(".").join(locate(""));
+    folder.canonicalize().unwrap_or(folder)
+}
+
+/// The inverse of [`locate`]: a name for `file` that stays valid if the workspace is renamed or copied. It is
+/// absolute for a file outside the workspace.
+pub(crate) fn name_in_workspace(file: &str) -> String {
+    let path = Path::new(".").join(file);
+    let folder = path.parent().and_then(|folder| folder.canonicalize().ok());
+    let Some((folder, name)) = folder.zip(path.file_name()) else { return file.to_owned() };
+    let path = folder.join(name);
+    match path.strip_prefix(workspace_folder()) {
+        Ok(inside) => inside.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/"),
+        Err(_) => display_path(&path),
+    }
+}
+
 /// Like [`locate`] for a name below `alistirmalar`. Any other name is relative to the current folder already.
 /// The two cannot be confused, because a current folder with its own `alistirmalar` is the workspace.
 pub(crate) fn locate_if_exercise_file(name: &str) -> String {

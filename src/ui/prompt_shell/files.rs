@@ -4,6 +4,7 @@
 //! shell treats it like a container image file with unknown content.
 
 mod newer_versions;
+mod saved_versions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,6 +25,7 @@ use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::{HostFiles, Workstation};
+pub use saved_versions::{FileContent, FileVersion};
 
 /// The path at which the working folder is mounted in the shell.
 pub(super) const HOME: &str = "/home/student";
@@ -65,6 +67,10 @@ pub(super) struct SessionFiles {
     has_reported_error: bool,
     /// The files that a lesson has provided.
     given: Changes,
+    /// The files that a saved session has brought back, and that it still holds.
+    restored: Changes,
+    /// Counts the changes of `history`.
+    revision: u64,
     /// What the editor last returned to each `kubectl edit`. `None` once kubectl has applied or stored the text, so
     /// the text of one that is interrupted stays.
     pub(super) edits: BTreeMap<Pid, Option<Arc<Vec<u8>>>>,
@@ -136,13 +142,6 @@ impl Workstation {
         let _ = self.files.write(path, text.as_bytes(), SimTime::ZERO);
     }
 
-    /// The kubeconfig, if kubectl has written one.
-    pub fn kubeconfig(&self) -> Option<&str> {
-        let inode = self.files.changes().get(KUBECONFIG)?.as_ref()?;
-        let Content::File(bytes) = &inode.content else { return None };
-        std::str::from_utf8(bytes).ok()
-    }
-
     /// Restores the files to their state at `now`, and says where their newer versions are.
     pub(super) fn seek_files(&mut self, now: SimTime) {
         let copies = self.files.seek(now);
@@ -163,7 +162,8 @@ impl Workstation {
         let Some((_, latest)) = self.files.history.last() else { return BTreeMap::new() };
         let mut files = BTreeMap::new();
         for (path, change) in latest {
-            if path == KUBECONFIG || self.files.given.get(path) == Some(change) {
+            let is_in = |known: &Changes| known.get(path) == Some(change);
+            if path == KUBECONFIG || is_in(&self.files.given) || is_in(&self.files.restored) {
                 continue;
             }
             let name = match host_name(path) {
@@ -197,6 +197,8 @@ impl SessionFiles {
             unwritten: BTreeSet::new(),
             has_reported_error: false,
             given: Changes::new(),
+            restored: Changes::new(),
+            revision: 0,
             edits: BTreeMap::new(),
         };
         files.forget_working_folder();
@@ -216,7 +218,7 @@ impl SessionFiles {
         }
     }
 
-    fn changes(&self) -> &Changes {
+    pub(super) fn changes(&self) -> &Changes {
         &self.history[self.current].1
     }
 
@@ -263,6 +265,7 @@ impl SessionFiles {
     pub(super) fn forget_history(&mut self) {
         (self.history, self.current) = (vec![(SimTime::ZERO, self.changes().clone())], 0);
         self.editor_versions.clear();
+        self.revision += 1;
     }
 
     /// Restores the files to their state at `now`. Returns the paths at which newer versions are kept.
@@ -281,6 +284,7 @@ impl SessionFiles {
             let at = self.history[self.current].0;
             self.editor_versions.retain(|version| version.at <= at);
             self.history.truncate(self.current + 1);
+            self.revision += 1;
         }
     }
 
@@ -362,11 +366,17 @@ impl SessionFiles {
             return;
         }
         self.forget_future();
+        self.revision += 1;
         if self.history[self.current].0 < now {
             self.history.push((now, self.changes().clone()));
         }
         if self.history.len() > MAX_HISTORY {
-            self.history.remove(1);
+            // A change of the namespace keeps its time, which a saved session holds.
+            let keeps_namespace = |pair: &[(SimTime, Changes)]| {
+                pair[0].1.get(KUBECONFIG) == pair[1].1.get(KUBECONFIG)
+            };
+            let oldest = self.history[..MAX_HISTORY].windows(2).position(keeps_namespace);
+            self.history.remove(1 + oldest.unwrap_or(0));
         }
         self.current = self.history.len() - 1;
         let is_learner_file = |path: &&String| {
@@ -478,6 +488,7 @@ impl SessionFiles {
             for (_, changes) in &mut self.history {
                 changes.retain(|changed, _| !is_within(path, changed));
             }
+            self.revision += 1;
             self.forget_working_folder();
         }
     }

@@ -82,6 +82,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use background_writes::BackgroundWait;
 pub use command_line::{join_words, with_kubectl};
+pub use files::{FileContent, FileVersion};
 use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
 pub use kubectl::separate_exec;

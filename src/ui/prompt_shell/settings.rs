@@ -1,5 +1,7 @@
 //! Saves and restores the user's shell settings, for a front end that closes and reopens the shell.
 
+use prova_shell::files::Content;
+
 use super::Workstation;
 use super::files::KUBECONFIG;
 
@@ -12,15 +14,17 @@ impl Workstation {
             .then(|| (kubeconfig, self.table.settings_script(self.shell)))
     }
 
-    /// Gives kubectl the kubeconfig of an earlier shell, and with it the current namespace.
-    pub fn restore_kubeconfig(&mut self, text: &str) {
-        // The error is ignored, because a kubeconfig that is too large to write cannot have come from a shell.
-        let _ = self.files.write(KUBECONFIG, text.as_bytes(), crate::kernel::SimTime::ZERO);
+    /// The kubeconfig, if kubectl has written one.
+    pub fn kubeconfig(&self) -> Option<&str> {
+        let inode = self.files.changes().get(KUBECONFIG)?.as_ref()?;
+        let Content::File(bytes) = &inode.content else { return None };
+        std::str::from_utf8(bytes).ok()
     }
 
     pub fn restore_settings(&mut self, kubeconfig: Option<&str>, script: &[String]) {
         if let Some(text) = kubeconfig {
-            self.restore_kubeconfig(text);
+            // The error is ignored, because a kubeconfig that is too large to write cannot have come from a shell.
+            let _ = self.files.write(KUBECONFIG, text.as_bytes(), crate::kernel::SimTime::ZERO);
         }
         self.table.write_stdin(self.shell, format!("{}\n", script.join("\n")).as_bytes());
         self.run_processes();

@@ -131,6 +131,9 @@ impl BrowserHost {
         self.app.hush();
         match self.app.open(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None }) {
             Ok(()) => {
+                if let Some(at) = self.app.live_session().and_then(|live| live.saved_clock()) {
+                    self.app.seek(at, None);
+                }
                 self.begin_session();
                 if !warnings.is_empty() {
                     self.warn(warnings);

@@ -14,7 +14,7 @@ use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
 use prova_kernel::StableSort as _;
-use prova_runner::compact_steps;
+use prova_runner::{compact_steps, session_as_scenario};
 use prova_scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
 use prova_scenario::source::{ReadError, Sources};
 use prova_scenario::{Overrides, load};
@@ -86,6 +86,8 @@ fn load_linked_run(moment: &RunLink, lang: Lang) -> Result<LoadedScenario, Strin
     if let Some(seed) = moment.seed {
         text = with_seed(&text, seed).ok_or_else(damaged)?;
     }
+    // The steps of a link belong to its scenario, whoever has made them.
+    text = session_as_scenario(&text);
     if !moment.steps.is_empty() {
         text = append_list_entries(&text, "steps", moment.steps.iter().cloned())
             .ok_or_else(damaged)?;
@@ -233,7 +235,7 @@ impl BrowserHost {
         let mut steps = Vec::new();
         if actions.iter().any(|(_, action)| !action.objects.is_empty()) {
             // An `apply` step references a file, so the link must embed the full scenario text.
-            let full_text = self.current_text();
+            let full_text = source.and_then(|text| timeline.actions().written_into(&text));
             (text, is_built_in) =
                 (full_text.and_then(|text| contained(&text)).ok_or(WebMessage::NoText)?, false);
         } else {

@@ -9,7 +9,8 @@ use prova_course::learner_progress::fingerprint;
 use prova_course::ron_loader;
 use prova_course::scenario_translations::ScenarioTranslations;
 use prova_dashboard::app::{BranchSelection, BranchSource, LoadedScenario};
-use prova_kernel::Span;
+use prova_kernel::{SimTime, Span};
+use prova_runner::BranchNotes;
 use prova_scenario::insert_source_entry::rebase_paths;
 use prova_scenario::source::Sources as _;
 use prova_scenario::{Overrides, Plan, load};
@@ -51,8 +52,19 @@ struct SessionIndex {
     view: Option<String>,
 }
 
-/// The number of actions in each branch, and the selected branches.
-type RunState = (Vec<usize>, BranchSelection);
+/// What a stored session depends on, apart from the position.
+#[derive(Clone, Debug, PartialEq)]
+struct RunState {
+    branches: Vec<BranchState>,
+    selection: BranchSelection,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+struct BranchState {
+    action_count: usize,
+    end: SimTime,
+    notes: BranchNotes,
+}
 
 /// The session to which the open run is stored.
 #[derive(Debug)]
@@ -81,7 +93,17 @@ pub(crate) fn without_index(text: &str) -> &str {
 
 impl BrowserHost {
     fn run_state(&self) -> Option<RunState> {
-        Some((self.app.branch_action_counts(), self.app.branch_selection()?))
+        let live = self.app.live_session()?;
+        let state = |number: usize| {
+            let action_count = live.branch(number)?.timeline().actions().len();
+            Some(BranchState {
+                action_count,
+                end: live.end_of(number),
+                notes: live.notes_of(number),
+            })
+        };
+        let branches = (0..live.branch_count()).filter_map(state).collect();
+        Some(RunState { branches, selection: self.app.branch_selection()? })
     }
 
     /// Whether the actions after the first `stored` are only the latest repetitions of a request loop.
@@ -90,10 +112,6 @@ impl BrowserHost {
             let actions = timeline.actions();
             actions.len() > stored && !actions.is_save_due(stored, timeline.cursor().at)
         })
-    }
-
-    fn is_in_course(&self) -> bool {
-        self.app.current_exercise_id().is_some() || self.app.current_chapter_id().is_some()
     }
 
     fn open_session_of_run(&self) -> Option<&OpenSession> {
@@ -127,17 +145,17 @@ impl BrowserHost {
         if self.open_session_of_run().is_none() {
             // Exercises and lessons open several branches automatically, which is no change by the
             // user.
-            let has_forked = state.0.len() > 1 && !self.is_in_course();
-            if self.app.done().is_none() && !has_forked {
+            let has_forked = state.branches.len() > 1 && !self.app.is_in_course();
+            if self.app.done().is_none() && !has_forked && !self.app.has_work_to_save() {
                 return;
             }
             self.begin_session();
         }
         let stored = self.session.as_ref().and_then(|session| session.state.as_ref());
-        if let Some((counts, selection)) = stored
-            && *selection == state.1
+        if let Some(RunState { branches, selection }) = stored
+            && *selection == state.selection
             && self.app.is_busy()
-            && self.is_loop_save_postponed(counts[selection.current])
+            && self.is_loop_save_postponed(branches[selection.current].action_count)
         {
             return;
         }
@@ -299,7 +317,7 @@ impl BrowserHost {
         if !is_open || self.app.current_branch().is_none() {
             return;
         }
-        if self.is_in_course() || self.store.text(name).is_none() {
+        if self.app.is_in_course() || self.store.text(name).is_none() {
             // Start a new session, so that the next change in this tab does not overwrite the other
             // tab's file.
             let state = self.run_state();

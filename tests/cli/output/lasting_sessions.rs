@@ -71,14 +71,14 @@ fn shell_resumes_a_killed_server_in_its_namespace() {
 }
 
 #[test]
-fn rewinding_says_what_it_keeps_and_what_it_cannot_undo() {
+fn rewinding_a_resumed_session_undoes_its_steps_and_says_where_they_are() {
     let dir = test_dir("rewind-notes");
     let script = "sleep 60; kubectl create configmap a; sleep 5\n";
     assert_exits(0, &mut command("prova shell --save lab.ron", &dir), script);
     let mut shell = command("prova shell --resume lab.ron --save lab.ron", &dir);
     let notes =
         stderr_text(&assert_exits(0, &mut shell, "kubectl create configmap b; rewind 30\n"));
-    assert!(notes.contains("are not undone"), "{notes}");
+    assert!(!read(&dir, "lab.ron").contains("configmap"), "{notes}");
     assert!(notes.contains("to open them: prova shell --resume lab-branch-1.ron"), "{notes}");
 }
 

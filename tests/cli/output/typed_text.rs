@@ -180,6 +180,6 @@ fn session_whose_name_is_taken_at_exit_is_saved_elsewhere() {
     let dir = test_dir("session-name-taken");
     let input = "save --session lab.ron\nkubectl create configmap last\n";
     let output = assert_exits(6, &mut command("prova shell --save lab.ron", &dir), input);
-    assert!(stderr_text(&output).contains(".prova/serve-1.ron"));
+    assert!(stderr_text(&output).contains("continues in lab-2.ron"));
     assert_exits(0, &mut command("prova shell --resume", &dir), "kubectl get configmap last");
 }

@@ -84,6 +84,7 @@ crate::texts! {
             en: "Of which object? Add it: Ready=False node/n2",
         },
         NeverHolds { tr: "Bu koşul, koşu bitene dek hiç sağlanmıyor.", en: "This never holds before the end." },
+        ActionDropped { tr: "Eylem yapılmadı: {words}", en: "The action was not performed: {words}" },
         StoppedHere { tr: "Yarıda durduruldu; şimdi {at} anındasınız.", en: "Stopped half-way; you are at {at} now." },
         SaveTitle { tr: "Senaryo olarak kaydet", en: "Write the session as a scenario" },
         SaveLabel { tr: "dosya", en: "file" },

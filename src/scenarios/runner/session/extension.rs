@@ -72,6 +72,7 @@ impl Session {
             self.continue_on_new_branch(previous);
         }
         self.branches[self.current].write_end_to_source();
+        self.note_side_change();
         if is_original { ExtensionProgress::Branched } else { ExtensionProgress::Extended }
     }
 }

@@ -1,49 +1,83 @@
-//! Renders a branch of a session as a scenario that replays to the same digest.
+//! Renders a branch of a session as a scenario that replays to the same digest, and that opens as the same session.
 
 use crate::kernel::SimTime;
-use crate::scenario::insert_source_entry::{field_span, with_field};
+use crate::scenario::insert_source_entry::{append_list_entries, field_span, with_field};
 
 use super::Session;
+use super::saved::{BranchNotes, MARKER};
 
 /// Formats a time as the value of a scenario's `until` or `clock`.
 pub fn format_time_field(time: SimTime) -> String {
     format!("\"{}\"", time.since(SimTime::ZERO))
 }
 
+/// The methods with a `number` are about that branch, which must exist.
 impl Session {
-    /// The prompt's kubeconfig, once it has differed from the scenario's.
-    pub fn kubeconfig(&self) -> Option<&str> {
-        self.kubeconfig.as_deref()
-    }
-
-    /// Records the prompt's kubeconfig, which holds the current namespace.
-    pub fn set_kubeconfig(&mut self, kubeconfig: Option<&str>) {
-        let given = self.timeline().run().plan().kubeconfig.as_deref();
-        if self.kubeconfig().or(given) != kubeconfig {
-            self.kubeconfig = kubeconfig.map(str::to_owned);
-        }
-    }
-
-    /// The time at which the text of the branch `number` ends. That branch must exist.
+    /// The time at which the text ends.
     pub fn end_of(&self, number: usize) -> SimTime {
         let timeline = &self.branches[number].timeline;
-        self.scenario_end.map_or(timeline.end(), |end| end.max(timeline.frontier().at))
+        let reached = timeline.frontier().at.max(timeline.actions().latest_time());
+        self.scenario_end.map_or(timeline.end(), |end| end.max(reached))
     }
 
-    /// The branch `number` as a scenario for the file [`Session::path`], with the user's actions as its last steps.
-    /// `None` if it has no source.
+    /// The time at which the text continues when it is opened again.
+    pub fn clock_of(&self, number: usize) -> SimTime {
+        let timeline = &self.branches[number].timeline;
+        if number == self.current && self.is_marked(number) {
+            timeline.cursor().at
+        } else if self.scenario_end.is_some() {
+            timeline.frontier().at
+        } else {
+            timeline.end()
+        }
+    }
+
+    /// What the text holds besides the source, the actions and those two times. A host that updates a file in place
+    /// renders it again when this changes.
+    pub fn notes_of(&self, number: usize) -> BranchNotes {
+        let branch = &self.branches[number];
+        let scenario_end = self.scenario_end.filter(|end| *end < self.end_of(number));
+        let bookmarks = branch.timeline.user_bookmarks.iter();
+        let kubeconfigs = branch.own_kubeconfigs().iter();
+        BranchNotes {
+            has_fixed_end: self.scenario_end.is_none(),
+            scenario_end: scenario_end.map(SimTime::as_nanos),
+            bookmarks: bookmarks.map(|(name, at)| (name.clone(), at.as_nanos())).collect(),
+            kubeconfigs: kubeconfigs.map(|(at, text)| (at.as_nanos(), text.clone())).collect(),
+        }
+    }
+
+    /// Whether the text has a part of the user's. Otherwise it is a plain scenario.
+    fn is_marked(&self, number: usize) -> bool {
+        let branch = &self.branches[number];
+        self.scenario_end.is_some()
+            || number == self.current && self.has_side_changes
+            || !branch.timeline.actions().is_empty()
+            || !branch.timeline.user_bookmarks.is_empty()
+            || !branch.own_kubeconfigs().is_empty()
+    }
+
+    /// The scenario for the file [`Session::path`], with the user's actions as its last steps. `None` if the branch
+    /// has no source.
     pub fn text(&self, number: usize) -> Option<String> {
         let branch = self.branch(number)?;
-        let (run, mut text) = (branch.timeline.known(), branch.source.clone()?);
-        if let Some(scenario_end) = self.scenario_end {
-            text = with_field(&text, &["until"], &format_time_field(self.end_of(number)))?;
-            if run.now() < scenario_end || field_span(&text, "clock").is_some() {
-                text = with_field(&text, &["clock"], &format_time_field(run.now()))?;
-            }
+        let mut text = branch.timeline.known().with_trial_times(branch.source()?);
+        // A marker that is left in the source would claim steps of the scenario, unless a later one follows.
+        if !self.is_marked(number) && !text.contains(MARKER) {
+            return Some(text);
         }
-        if let Some(kubeconfig) = &self.kubeconfig {
+
+        let (end, clock) = (self.end_of(number), self.clock_of(number));
+        if self.scenario_end.is_some() || field_span(&text, "until").is_none() {
+            text = with_field(&text, &["until"], &format_time_field(end))?;
+        }
+        if clock < end || field_span(&text, "clock").is_some() {
+            text = with_field(&text, &["clock"], &format_time_field(clock))?;
+        }
+        if let Some((_, kubeconfig)) = branch.own_kubeconfigs().last() {
             text = with_field(&text, &["kubeconfig"], &format!("{kubeconfig:?}"))?;
         }
-        run.actions().written_into(&run.with_trial_times(&text))
+        let marker = std::iter::once(self.notes_of(number).to_marker());
+        append_list_entries(&text, "steps", marker.chain(branch.timeline.actions().steps_from(0)))
     }
 }

@@ -173,7 +173,8 @@ fn scenario_from_session(
         saved.as_deref().unwrap_or_default().as_bytes(),
     );
     supported.map_err(|error| error.report(screen))?;
-    let text = saved.and_then(|text| relocate(&text, session, file));
+    let text =
+        saved.and_then(|text| relocate(&crate::runner::session_as_scenario(&text), session, file));
     text.ok_or_else(|| {
         report_error(&CliMessage::NoSession.fill(lang, &[("file", session)]), CliExit::Io, screen)
     })

@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::runner::Session;
 use crate::scenario::load::classify_manifest_name;
+use crate::ui_texts::output_files::OutputFileText;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -17,12 +18,14 @@ use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, va
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::private_files::newer_rescue_copy;
+use crate::cli::output::prompt_files::PromptFiles;
 use crate::cli::scenario_paths::expand_home;
 use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
-use crate::cli::serving::save_as_scenario::{begin_session, newest_session};
+use crate::cli::serving::save_as_scenario::newest_session;
 use crate::cli::serving::served_namespace::NamespaceWatch;
-use crate::cli::serving::session_recorder::SessionRecorder;
+use crate::cli::serving::session_recorder::{ResumedFile, SessionRecorder};
 use crate::cli::serving::shutdown_signals::catch_signals;
 use crate::cli::serving::{TimelineServer, kubeconfig_location};
 use crate::cli::{number_format, shared_options};
@@ -75,19 +78,18 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     )
     .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     let resumed = session_to_resume(matches, ServeCommandText::NoSession.text(lang), screen)?;
-    let files =
-        resumed.clone().map_or_else(|| shared_options::input_paths(matches), |file| vec![file]);
-    let (prepared, timeline) = boot_served_cluster::load_timeline(&files, matches, screen)?;
-    let mut session = begin_session(&prepared, timeline);
+    let file = resumed.as_ref().map(|file| file.name.as_str());
+    let prompt_files = file.map(PromptFiles::read).unwrap_or_default();
+    let (prepared, mut session) = boot_served_cluster::load_session(file, matches, screen)?;
     let save = shared_options::string_value(matches, "save").map(|name| expand_home(&name));
-    let mut recorder = SessionRecorder::create(&session, save, resumed.as_deref(), screen)?;
-    recorder.iter_mut().for_each(SessionRecorder::remember_name);
+    let mut recorder = SessionRecorder::create(&session, save, resumed.as_ref(), screen)?;
+    recorder.iter_mut().for_each(SessionRecorder::mark_as_live);
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
-    if let Some(file) = resumed {
-        let now = prepared.plan.resume_time();
-        let args = [("file", file), ("now", number_format::format_timestamp(lang, now))];
+    if let Some(file) = file {
+        let now = session.saved_clock().unwrap_or(prepared.plan.resume_time());
+        let args = [("file", file.to_owned()), ("now", number_format::format_timestamp(lang, now))];
         screen.print_info(&ServeCommandText::Resumed.fill(lang, &args));
-        session.timeline_mut().seek(now);
+        session.resume_at(now);
     } else {
         boot_served_cluster::boot_cluster(session.timeline_mut());
     }
@@ -100,20 +102,20 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
             let args = [("port", port.to_string()), ("reason", describe_io_error(&error, lang))];
             report_failure(screen, &ServeCommandText::CannotListen.fill(lang, &args), CliExit::Io)
         })?;
-    server.recorder = recorder;
+    (server.recorder, server.prompt_files) = (recorder, prompt_files);
     let shutdown = catch_signals();
-    kubeconfig_location::write(&path, &config, lang)
+    let mut namespace = NamespaceWatch::new(path.clone(), &session);
+    kubeconfig_location::write_with_namespace(&path, &config, namespace.current(), lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     let json = matches.get_flag("json");
     print_connection_info(&config, &path, json, screen);
 
-    let mut namespace = NamespaceWatch::new(path);
     while !shutdown.load(Ordering::SeqCst) {
         server.wait();
         namespace.poll(&mut session);
         server.clock.tick(session.timeline_mut());
         server.poll(&mut session);
-        if let Some(warning) = server.recorder.as_mut().and_then(SessionRecorder::take_warning) {
+        for warning in server.recorder.iter_mut().flat_map(SessionRecorder::take_warnings) {
             screen.error(&warning);
         }
     }
@@ -128,7 +130,7 @@ pub(super) fn session_to_resume(
     matches: &ArgMatches,
     none_found: &str,
     screen: &mut CliScreen,
-) -> Result<Option<String>, CliExit> {
+) -> Result<Option<ResumedFile>, CliExit> {
     if !matches.get_flag("resume") {
         return Ok(None);
     }
@@ -139,7 +141,11 @@ pub(super) fn session_to_resume(
         }
         _ => Err((ServeCommandText::ResumeUsage.text(screen.lang), CliExit::Usage)),
     };
-    found.map(Some).map_err(|(text, exit)| report_failure(screen, text, exit))
+    if let Some(copy) = newer_rescue_copy(found.as_deref().ok()) {
+        screen.error(&OutputFileText::NewerSessionCopy.fill(screen.lang, &[("file", copy)]));
+    }
+    let file = found.map_err(|(text, exit)| report_failure(screen, text, exit))?;
+    Ok(Some(ResumedFile::read(file)))
 }
 
 fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &mut CliScreen) {
@@ -165,8 +171,9 @@ fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &
 /// Completes the session's files and reports them on stderr.
 fn save_on_exit(mut server: TimelineServer, session: &Session, screen: &mut CliScreen) -> CliExit {
     let recorder = server.recorder.take().unwrap_or_else(|| SessionRecorder::new(screen.lang));
+    let mut prompt_files = std::mem::take(&mut server.prompt_files);
     // Close the port and every connection first, because finishing the files can take seconds.
     drop(server);
-    let recorded = recorder.finish(session, screen);
+    let recorded = recorder.finish(session, &mut prompt_files, screen);
     recorded.failure.unwrap_or(CliExit::Success)
 }

@@ -19,14 +19,15 @@ use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::prompt_files::PromptFiles;
 pub(super) use crate::cli::read_text_file::read_line;
 use crate::cli::scenario_paths::expand_home;
 use crate::cli::serving::boot_served_cluster::{
-    boot_cluster, load_timeline, report_failure, scenario_args,
+    boot_cluster, load_session, report_failure, scenario_args,
 };
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
-use crate::cli::serving::save_as_scenario::{begin_session, newest_session};
-use crate::cli::serving::session_recorder::SessionRecorder;
+use crate::cli::serving::save_as_scenario::newest_session;
+use crate::cli::serving::session_recorder::{ResumedFile, SessionRecorder};
 use crate::cli::serving::shell_driver::{ShellDriver, exit_with};
 use crate::cli::serving::shutdown_signals::{catch_signals, interruptible_reader};
 use crate::cli::shared_options;
@@ -58,7 +59,8 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
     let none_found = ShellText::NoSavedSession.text(lang).to_owned() + &hint;
     let resumed = session_to_resume(matches, &none_found, screen)?;
     let is_interactive = stdin().is_terminal() && stdout().is_terminal();
-    let mut shell = open_shell(matches, resumed.as_deref(), is_interactive, screen)?;
+    let mut shell = open_shell(matches, resumed.as_ref(), is_interactive, screen)?;
+    let resumed = resumed.map(|file| file.name);
 
     let limit = matches.get_one::<Span>("limit").copied().unwrap_or(DEFAULT_TIMEOUT);
     let exit = if is_interactive {
@@ -98,14 +100,13 @@ fn requested_file(matches: &ArgMatches) -> Option<String> {
 /// Loads the cluster and moves its clock to the start.
 fn open_shell(
     matches: &ArgMatches,
-    resumed: Option<&str>,
+    resumed: Option<&ResumedFile>,
     is_interactive: bool,
     screen: &mut CliScreen,
 ) -> Result<ShellDriver, CliExit> {
-    let files =
-        resumed.map_or_else(|| shared_options::input_paths(matches), |file| vec![file.to_owned()]);
-    let (prepared, timeline) = load_timeline(&files, matches, screen)?;
-    let mut session = begin_session(&prepared, timeline);
+    let name = resumed.map(|file| file.name.as_str());
+    let mut prompt_files = name.map(PromptFiles::read).unwrap_or_default();
+    let (prepared, mut session) = load_session(name, matches, screen)?;
     let save = requested_file(matches);
     // A piped script can be run again, so its session is saved only with `--save`.
     let is_typed = stdin().is_terminal();
@@ -115,23 +116,26 @@ fn open_shell(
     }
     recorder.iter_mut().for_each(SessionRecorder::use_shell_commands);
     if is_typed {
-        recorder.iter_mut().for_each(SessionRecorder::remember_name);
+        recorder.iter_mut().for_each(SessionRecorder::mark_as_live);
     }
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
 
+    let left_at = session.saved_clock().unwrap_or(prepared.plan.resume_time());
     let timeline = session.timeline_mut();
     let at = matches.get_one::<Span>("at").map(|at| time_after(timeline, *at));
-    let start = at.or(resumed.map(|_| prepared.plan.resume_time()));
+    let start = at.or(resumed.map(|_| left_at));
     boot_cluster(timeline);
     let booted = timeline.run().now();
-    timeline.rewind_to(start.unwrap_or(booted));
+    session.resume_at(start.unwrap_or(booted));
 
+    let now = session.timeline().run().now();
     let mut workstation = Workstation::new(screen.lang, None, is_interactive);
-    workstation.earliest_time = Some(booted.min(timeline.run().now()));
-    if let Some(kubeconfig) = &prepared.plan.kubeconfig {
-        workstation.restore_kubeconfig(kubeconfig);
-    }
-    Ok(ShellDriver::new(workstation, session, recorder))
+    workstation.earliest_time = Some(booted.min(now));
+    workstation.restore_kubeconfigs(session.current_branch().kubeconfigs(), now);
+    prompt_files.restore(&mut workstation, now).iter().for_each(|text| workstation.note(text));
+    let mut shell = ShellDriver::new(workstation, session, recorder);
+    shell.prompt_files = prompt_files;
+    Ok(shell)
 }
 
 /// Says which session this is, so that nobody takes an empty cluster for lost work.

@@ -188,7 +188,7 @@ pub(crate) fn is_contained_path(name: &str) -> bool {
     Path::new(name).components().all(is_normal)
 }
 
-/// A lock on the `.prova` directory. The lock is released when this value is dropped or the process exits.
+/// A lock on the `.prova` directory or on one file. The lock is released when this value is dropped or the process exits.
 #[must_use]
 pub(crate) struct StateDirLock {
     _file: File,
@@ -199,6 +199,17 @@ pub(crate) struct StateDirLock {
 /// Errors: the folder cannot be written to.
 pub(crate) fn acquire_state_dir_lock() -> io::Result<StateDirLock> {
     acquire_lock_file(Path::new(&locate(LOCK_FILE)))
+}
+
+/// Waits for the lock of a file that programs check before they replace it. Returns `None` if there is no such file,
+/// and on Windows, where the lock would also keep this program from reading it.
+pub(crate) fn lock_existing_file(path: &Path) -> Option<StateDirLock> {
+    if cfg!(windows) || !path.is_file() {
+        return None;
+    }
+    let file = OpenOptions::new().write(true).open(path).ok()?;
+    file.lock().ok()?;
+    Some(StateDirLock { _file: file })
 }
 
 /// Like `lock`, for the lock file at `path`.

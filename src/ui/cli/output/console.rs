@@ -189,6 +189,11 @@ impl CliScreen {
         self.record_write_result(result);
     }
 
+    /// Drops further output without an error, because nobody can read it.
+    pub(crate) fn on_terminal_closed(&mut self) {
+        (self.closed, self.write_error) = (true, None);
+    }
+
     fn record_write_result(&mut self, result: std::io::Result<()>) {
         if let Err(error) = result {
             self.closed = true;

@@ -5,10 +5,13 @@
 //!
 //! Invariant: the file is always a complete scenario, even if the process is killed or a write fails.
 
+#![expect(clippy::disallowed_types, reason = "a file's modification time reveals an edit")]
+
 use std::fs::{File, Metadata, OpenOptions};
 use std::io::{self, ErrorKind, Seek as _, SeekFrom, Write as _};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use crate::kernel::SimTime;
 use crate::runner::format_time_field;
@@ -36,6 +39,8 @@ pub(crate) struct GrowingScenario {
     path: PathBuf,
     file: File,
     contents: Vec<u8>,
+    /// The file's modification time after the last write of this program.
+    modified: Option<SystemTime>,
     /// The position of the value of each of [`TIME_FIELDS`] that the file has.
     time_offsets: [Option<usize>; 2],
     blank: Range<usize>,
@@ -65,9 +70,11 @@ impl GrowingScenario {
         // text.
         let contents = write_with(text.len().max(MIN_BLANK_BYTES)).or_else(|_| write_with(0))?;
         let size = contents.len() - text.len();
+        let file = OpenOptions::new().write(true).open(path)?;
         Ok(GrowingScenario {
             path: path.to_owned(),
-            file: OpenOptions::new().write(true).open(path)?,
+            modified: file.metadata()?.modified().ok(),
+            file,
             contents,
             time_offsets: TIME_FIELDS.map(|field| {
                 let start = field_span(&text, field)?.start;
@@ -77,12 +84,12 @@ impl GrowingScenario {
         })
     }
 
-    /// Whether the file has been neither replaced, deleted nor resized. This compares the size and the modification
+    /// Whether the file has been neither replaced, deleted nor edited. This compares the size and the modification
     /// time, because they are available on every platform.
     pub(crate) fn is_in_place(&self) -> bool {
         let identity = |metadata: Metadata| (metadata.len(), metadata.modified().ok());
         let Ok(open) = self.file.metadata() else { return false };
-        open.len() == self.contents.len() as u64
+        (open.len(), open.modified().ok()) == (self.contents.len() as u64, self.modified)
             && self.path.metadata().map(identity).is_ok_and(|named| named == identity(open))
     }
 
@@ -124,6 +131,7 @@ impl GrowingScenario {
         self.file.seek(SeekFrom::Start(offset as u64))?;
         self.file.write_all(text.as_bytes())?;
         self.contents[offset..offset + text.len()].copy_from_slice(text.as_bytes());
+        self.modified = self.file.metadata()?.modified().ok();
         Ok(())
     }
 }

@@ -7,7 +7,8 @@ use std::path::Path;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 use crate::cli::windows_support::display_path;
-use crate::cli::workspace_root::STATE_DIR;
+use crate::cli::workspace_root::{STATE_DIR, workspace_folder};
+use crate::course::learner_progress::fingerprint;
 
 const IGNORE_FILE: &str = ".gitignore";
 /// The progress and the key bindings are not ignored, because students hand in their folder with git.
@@ -102,10 +103,30 @@ impl RescueCopy {
 
 /// Finds an unused name for a rescue copy. The process ID alone is not unique, because in a
 /// container an earlier process may have had the same one.
-fn unused_rescue_name() -> Option<String> {
+pub(crate) fn unused_rescue_name() -> Option<String> {
+    let prefix = rescue_prefix();
     let mut paths = (std::process::id()..=u32::MAX)
-        .map(|number| std::env::temp_dir().join(format!("prova-session-{number}.ron")));
+        .map(|number| std::env::temp_dir().join(format!("{prefix}{number}.ron")));
     paths.find(|path| !atomic_write::is_path_taken(path)).map(|path| display_path(&path))
+}
+
+/// The name of a rescue copy identifies the workspace, because a full disk has no room for a note about the copy.
+fn rescue_prefix() -> String {
+    format!("prova-session-{}-", &fingerprint(&workspace_folder().to_string_lossy())[..8])
+}
+
+/// The newest rescue copy of a session of this workspace, if it is newer than the file `session`.
+pub(crate) fn newer_rescue_copy(session: Option<&str>) -> Option<String> {
+    let modified = |path: &Path| path.metadata().and_then(|metadata| metadata.modified()).ok();
+    let (prefix, entries) = (rescue_prefix(), std::fs::read_dir(std::env::temp_dir()).ok()?);
+    let copies = entries.flatten().filter(|entry| {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        name.starts_with(&prefix) && !name.contains("-branch-")
+    });
+    let newest = copies.map(|entry| entry.path()).max_by_key(|path| modified(path))?;
+    let session = session.map(Path::new);
+    let is_newer = modified(&newest) >= session.and_then(modified) && session != Some(&newest);
+    is_newer.then(|| display_path(&newest))
 }
 
 #[cfg(test)]

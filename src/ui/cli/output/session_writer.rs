@@ -1,7 +1,8 @@
 //! Keeps the file of a running session up to date. The shell, `serve` and the dashboard all save through it, and
 //! decide only what the file is called.
 //!
-//! A new step is appended in place, and any other change replaces the file atomically. After SIGKILL or a crash,
+//! A new step is appended in place, and any other change replaces the file atomically. So does a step that finds no
+//! more room, which also merges the requests of loops. After SIGKILL or a crash,
 //! the file is therefore complete, but padded with blank space. If a write fails, the file stays valid, a copy goes
 //! to the temporary folder, and the write is tried again every second.
 
@@ -12,21 +13,22 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use crate::kernel::SimTime;
-use crate::runner::UserActions;
-use crate::scenario::steps::Action;
+use crate::runner::{BranchNotes, Session, UserActions};
 use crate::ui_texts::output_files::OutputFileText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::atomic_write::StateDirLock;
 use super::growing_scenario::{GrowingScenario, SessionTimes, WriteFile};
 use super::private_files::RescueCopy;
+use super::prompt_files::PromptFiles;
 
 /// The pause after a failed write, because each attempt renders the whole session.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// How long the repetitions of a request loop may stay unsaved, in real time.
+/// How long the repetitions of a request loop, and the files that a running command writes, may stay unsaved, in
+/// real time.
 const LOOP_DELAY: Duration = Duration::from_secs(1);
-/// After this many appended requests to applications, the file is rewritten, which merges those of a loop.
-const MAX_APPENDED_LOOP_STEPS: usize = 60;
+/// The same for time that passes by itself.
+const CLOCK_DELAY: Duration = Duration::from_secs(5);
 
 /// Writes a session's text under the given name, with the function that creates or replaces that file.
 pub(crate) type Store<'a> = &'a mut dyn FnMut(&str, &str, WriteFile) -> io::Result<()>;
@@ -46,6 +48,9 @@ pub(crate) trait StoredSession {
         Ok(None)
     }
 
+    /// Stores the prompt's files with the session's file, which has just been written.
+    fn keep_prompt_files(&mut self);
+
     /// Saves the branches that the user has left, chooses the session's file, and passes its text to `store`.
     /// `previous` is the file that this session wrote last.
     ///
@@ -59,20 +64,35 @@ pub(crate) trait StoredSession {
 
 #[derive(Debug)]
 pub(crate) struct SessionState<'a> {
-    pub(crate) actions: &'a UserActions,
+    actions: &'a UserActions,
     /// The time at the cursor.
-    pub(crate) now: SimTime,
-    pub(crate) times: SessionTimes,
-    pub(crate) revision: Revision,
+    now: SimTime,
+    times: SessionTimes,
+    revision: Revision,
+    files_revision: u64,
+}
+
+impl SessionState<'_> {
+    pub(crate) fn of<'a>(session: &'a Session, files: &PromptFiles) -> SessionState<'a> {
+        let (branch, timeline) = (session.current_number(), session.timeline());
+        let trial_count = timeline.known().trial_count();
+        SessionState {
+            actions: timeline.actions(),
+            now: timeline.run().now(),
+            times: SessionTimes { end: session.end_of(branch), clock: session.clock_of(branch) },
+            revision: Revision { branch, notes: session.notes_of(branch), trial_count },
+            files_revision: files.revision(),
+        }
+    }
 }
 
 /// The parts of a session that cannot be updated in place.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Revision {
-    pub(crate) branch: usize,
-    pub(crate) kubeconfig: Option<String>,
+struct Revision {
+    branch: usize,
+    notes: BranchNotes,
     /// The number of trial Jobs that have begun.
-    pub(crate) trial_count: usize,
+    trial_count: usize,
 }
 
 /// What the file holds.
@@ -82,6 +102,7 @@ struct SavedState {
     last_action_at: Option<SimTime>,
     times: SessionTimes,
     revision: Revision,
+    files_revision: u64,
 }
 
 impl SavedState {
@@ -91,6 +112,7 @@ impl SavedState {
             last_action_at: time_of_last(state.actions, state.actions.len()),
             times: state.times,
             revision: state.revision.clone(),
+            files_revision: state.files_revision,
         }
     }
 
@@ -107,10 +129,6 @@ fn time_of_last(actions: &UserActions, count: usize) -> Option<SimTime> {
     actions.iter_from(index).next().map(|(at, _)| at)
 }
 
-fn is_for_application(action: &Action) -> bool {
-    matches!(action, Action::Request(request) if request.is_for_application())
-}
-
 #[derive(Debug, Default)]
 pub(crate) struct SessionWriter {
     /// The file that was written last.
@@ -121,7 +139,8 @@ pub(crate) struct SessionWriter {
     /// `None` before the first write, and after a failed one.
     saved: Option<SavedState>,
     saved_at: Option<Instant>,
-    appended_loop_steps: usize,
+    /// Whether the next update writes even the changes that could wait.
+    is_flushing: bool,
     failed_at: Option<Instant>,
     rescue: RescueCopy,
 }
@@ -129,7 +148,8 @@ pub(crate) struct SessionWriter {
 impl SessionWriter {
     /// Writes the changes since the last call. Returns the warning for the first failure of a series.
     pub(crate) fn update(&mut self, session: &mut dyn StoredSession, lang: Lang) -> Option<String> {
-        if !self.is_write_due(&session.state()) {
+        let is_flushing = std::mem::take(&mut self.is_flushing);
+        if !self.is_write_due(&session.state(), is_flushing) {
             return None;
         }
         let error = self.write_changes(session).err()?;
@@ -162,13 +182,14 @@ impl SessionWriter {
         if !is_saved {
             result?;
         }
+        session.keep_prompt_files();
         self.rescue.remove();
         Ok(())
     }
 
-    /// Lets the next update write the repetitions of a loop without delay.
-    pub(crate) const fn end_loop_delay(&mut self) {
-        self.saved_at = None;
+    /// Lets the next update write even the changes that could wait. Call this when a command has ended.
+    pub(crate) const fn flush_next_update(&mut self) {
+        self.is_flushing = true;
     }
 
     /// Saves the session in the system's temporary folder, and returns the file's name.
@@ -181,19 +202,22 @@ impl SessionWriter {
         self.rescue.remove();
     }
 
-    fn is_write_due(&self, state: &SessionState<'_>) -> bool {
+    fn is_write_due(&self, state: &SessionState<'_>, is_flushing: bool) -> bool {
         if let Some(failed_at) = self.failed_at {
             return failed_at.elapsed() >= RETRY_DELAY;
         }
         let Some(saved) = self.saved.as_ref().filter(|saved| saved.is_continued_by(state)) else {
             return true;
         };
-        if state.actions.len() == saved.action_count {
-            return state.times != saved.times;
+        let has_waited = |delay| self.saved_at.is_none_or(|at| at.elapsed() >= delay);
+        if state.actions.len() > saved.action_count || state.files_revision != saved.files_revision
+        {
+            let is_urgent = state.actions.is_save_due(saved.action_count, state.now);
+            return is_urgent || is_flushing || has_waited(LOOP_DELAY);
         }
-        // The repetitions of a loop are written together a little later.
-        state.actions.is_save_due(saved.action_count, state.now)
-            || self.saved_at.is_none_or(|at| at.elapsed() >= LOOP_DELAY)
+        // An idle session does not compete for a file that another program has written.
+        let is_in_place = || self.file.as_ref().is_some_and(GrowingScenario::is_in_place);
+        state.times != saved.times && (is_flushing || has_waited(CLOCK_DELAY) && is_in_place())
     }
 
     fn write_changes(&mut self, session: &mut dyn StoredSession) -> Result<(), String> {
@@ -202,6 +226,7 @@ impl SessionWriter {
         if !saved.is_some_and(|saved| self.append(&saved, &session.state())) {
             self.rewrite(session)?;
         }
+        session.keep_prompt_files();
 
         self.saved = Some(SavedState::of(&session.state()));
         self.saved_at = Some(Instant::now());
@@ -218,17 +243,12 @@ impl SessionWriter {
         // session has written a step of its own.
         let can_append = self.is_file_current
             && saved.is_continued_by(state)
-            && self.appended_loop_steps < MAX_APPENDED_LOOP_STEPS
             && (saved.action_count > 0 || !has_new_steps);
         if !can_append {
             return false;
         }
 
         let steps: Vec<String> = state.actions.steps_from(saved.action_count).collect();
-        let mut appended = state.actions.iter_from(saved.action_count);
-        if appended.any(|(_, action)| is_for_application(&action.action)) {
-            self.appended_loop_steps += steps.len();
-        }
         // Update the end first, so that the file never has a step after it.
         (state.times == saved.times || file.set_times(state.times).is_ok())
             && steps.iter().all(|step| file.push_step(step).is_ok())
@@ -242,7 +262,6 @@ impl SessionWriter {
         })?;
         self.is_file_current = written.is_some();
         self.file = written.or(self.file.take());
-        self.appended_loop_steps = 0;
         Ok(())
     }
 }

@@ -6,8 +6,10 @@ use clap::{Arg, ArgMatches};
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::runner::{Run, RunOptions, Timeline};
+use crate::runner::{OPEN_END, Run, RunOptions, Session, Timeline};
 use crate::scenario::Plan;
+use crate::scenario::inline_manifests::inline_scenario;
+use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -25,9 +27,6 @@ const EMPTY_SCENARIO: (&str, &str) =
 const START: SimTime = SimTime::from_secs(6);
 /// The deadline for the cluster to become ready. After it, the server starts anyway.
 const BOOT_DEADLINE: SimTime = SimTime::from_secs(60);
-/// The end time of a served run. A hundred years is effectively unlimited, but small enough that timers
-/// cannot overflow the clock.
-const END: SimTime = SimTime::from_secs(100 * 365 * 24 * 3600);
 
 /// The options that override the scenario, except `--until`.
 pub(crate) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
@@ -44,25 +43,55 @@ pub(crate) fn load_timeline(
     matches: &ArgMatches,
     screen: &mut CliScreen,
 ) -> Result<(PreparedPlan, Timeline), CliExit> {
-    let overrides = shared_options::parse_overrides(matches);
-    let prepared = if files.is_empty() {
-        let (name, text) = (EMPTY_SCENARIO.0.to_owned(), EMPTY_SCENARIO.1.to_owned());
-        let sources = InputSources::from_recorded_texts(OrderedMap::from([(name.clone(), text)]));
-        load_resolved(vec![name], &overrides, sources, false, screen)?
-    } else {
-        load_inputs(files, &overrides, false, screen)?
-    };
-    let mut plan = Plan::clone(&prepared.plan);
-    plan.until = plan.until.max(END);
-    // This run has no verdict, and an observer would keep every revision for as long as the server runs.
+    let prepared = load_plan(files, matches, screen)?;
+    let plan = Plan { until: prepared.plan.until.max(OPEN_END), ..Plan::clone(&prepared.plan) };
     match Timeline::new(Arc::new(plan), RunOptions { seed: None, observe: false }) {
         Ok(timeline) => Ok((prepared, timeline)),
-        Err(error) => {
-            let reason =
-                CliMessage::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
-            Err(report_failure(screen, &reason, CliExit::Invalid))
-        }
+        Err(error) => Err(report_build_error(&error.to_string(), screen)),
     }
+}
+
+/// Like [`load_timeline`], but returns a session that can be saved. `resumed` is the file that it continues, which
+/// replaces the files on the command line.
+///
+/// Errors: the exit code, after printing the error.
+pub(crate) fn load_session(
+    resumed: Option<&str>,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<(PreparedPlan, Session), CliExit> {
+    let files =
+        resumed.map_or_else(|| shared_options::input_paths(matches), |file| vec![file.to_owned()]);
+    let prepared = load_plan(&files, matches, screen)?;
+
+    let PreparedPlan { plan, names, overrides, sources, .. } = &prepared;
+    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    let scenario = scenario_source(&names, overrides, plan, sources);
+    let scenario = scenario.map(|source| inline_scenario(source, plan, sources));
+    let (path, source) = scenario.map(|ScenarioSource { name, text }| (name, text)).unzip();
+    match Session::open_ended(path.unwrap_or_default(), source, plan, resumed.is_some()) {
+        Ok(session) => Ok((prepared, session)),
+        Err(error) => Err(report_build_error(&error.to_string(), screen)),
+    }
+}
+
+fn load_plan(
+    files: &[String],
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<PreparedPlan, CliExit> {
+    let overrides = shared_options::parse_overrides(matches);
+    if !files.is_empty() {
+        return load_inputs(files, &overrides, false, screen);
+    }
+    let (name, text) = (EMPTY_SCENARIO.0.to_owned(), EMPTY_SCENARIO.1.to_owned());
+    let sources = InputSources::from_recorded_texts(OrderedMap::from([(name.clone(), text)]));
+    load_resolved(vec![name], &overrides, sources, false, screen)
+}
+
+fn report_build_error(reason: &str, screen: &mut CliScreen) -> CliExit {
+    let text = CliMessage::CannotBuild.fill(screen.lang, &[("reason", reason)]);
+    report_failure(screen, &text, CliExit::Invalid)
 }
 
 /// Runs until the cluster is usable, but stops before the scenario's later steps.

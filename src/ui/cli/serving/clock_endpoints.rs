@@ -12,6 +12,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::TimelineServer;
 use super::real_time_pacing::{Speed, advance_one_slice, time_after};
 use super::save_as_scenario::{SavedScenarioFile, save_session};
+use super::session_recorder::SessionRecorder;
 
 /// The base path of the clock endpoints.
 pub(crate) const CLOCK_PATH: &str = "/prova/v1/clock";
@@ -121,6 +122,9 @@ impl TimelineServer {
             let message = "another clock command interrupted this one";
             self.server.respond(waiting, Response::failure(409, "Conflict", message));
         }
+        if matches!(command, ClockRequest::Goto(_)) {
+            self.recorder.iter_mut().for_each(SessionRecorder::on_clock_moved);
+        }
         match command {
             ClockRequest::Status => {}
             ClockRequest::Pause => self.clock.is_paused = true,
@@ -141,7 +145,7 @@ impl TimelineServer {
             ClockRequest::Save(file) => {
                 // The dashboard and an incident store their sessions themselves.
                 let saved = match self.recorder {
-                    Some(_) => save_session(session, &file, lang),
+                    Some(_) => save_session(session, &self.prompt_files, &file, lang),
                     None => Err(ServeCommandText::Unsavable.text(lang).to_owned()),
                 };
                 let saved = saved.map_err(|error| Response::failure(409, "Conflict", &error))?;
@@ -173,6 +177,7 @@ impl TimelineServer {
     /// Invariant: when a client receives this response, the state of the API port (open or closed) matches
     /// the reported time.
     pub(super) fn status(&mut self, session: &Session) -> Value {
+        self.recorder.iter_mut().for_each(SessionRecorder::on_command_ended);
         self.record(session);
         let timeline = session.timeline();
         self.sync_listening_state(timeline);

@@ -65,7 +65,19 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
 ///
 /// Errors: a message with the I/O error.
 pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
-    let result = private_files::replace(path, kubeconfig.to_yaml().as_bytes());
+    write_with_namespace(path, kubeconfig, "", lang)
+}
+
+/// Like [`write`], with a namespace for the current context unless it is empty.
+///
+/// Errors: a message with the I/O error.
+pub(crate) fn write_with_namespace(
+    path: &Path,
+    kubeconfig: &Kubeconfig,
+    namespace: &str,
+    lang: Lang,
+) -> Result<(), String> {
+    let result = private_files::replace(path, kubeconfig.to_yaml_in(namespace).as_bytes());
     result.map_err(|error| write_error_mapper(&path.to_string_lossy())(error).text(lang))
 }
 
@@ -88,7 +100,11 @@ fn read_kubeconfig(path: &Path) -> Option<Kubeconfig> {
 
 /// The namespace of a kubeconfig's current context, which is empty if the context sets none.
 pub(super) fn current_namespace(path: &Path) -> Option<String> {
-    let config = read_as_json(path)?;
+    namespace_of(&read_as_json(path)?)
+}
+
+/// Like [`current_namespace`], for a parsed kubeconfig.
+pub(super) fn namespace_of(config: &serde_json::Value) -> Option<String> {
     let mut contexts = config.get("contexts")?.as_array()?.iter();
     let current = contexts.find(|context| context["name"] == config["current-context"])?;
     Some(current["context"]["namespace"].as_str().unwrap_or_default().to_owned())

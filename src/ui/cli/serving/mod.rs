@@ -41,6 +41,7 @@ use crate::kernel::SimTime;
 use crate::prompt_shell::separate_exec;
 use crate::runner::{ClientOutput, OpenClientRequests, Session, Timeline, WriteOutcome};
 
+use crate::cli::output::prompt_files::PromptFiles;
 use clock_steps::RunningCommand;
 use real_time_pacing::PacingClock;
 use session_recorder::SessionRecorder;
@@ -61,6 +62,8 @@ pub(super) struct TimelineServer {
     pub(super) clock: PacingClock,
     /// Invariant: a change is recorded before any client is notified of it.
     pub(super) recorder: Option<SessionRecorder>,
+    /// The prompt's files of a resumed session, which stay with it.
+    pub(super) prompt_files: PromptFiles,
     /// Whether the cluster belongs to an incident exercise. If so, only API requests may change the cluster,
     /// because the exercise's journal cannot record other actions.
     pub(super) is_incident: bool,
@@ -104,6 +107,7 @@ impl TimelineServer {
         let mut started = TimelineServer {
             clock,
             recorder: None,
+            prompt_files: PromptFiles::default(),
             is_incident: false,
             commands: BTreeMap::new(),
             outcome: WriteOutcome::Unchanged,
@@ -209,7 +213,7 @@ impl TimelineServer {
 
     fn record(&mut self, session: &Session) {
         if let Some(recorder) = &mut self.recorder {
-            recorder.record(session);
+            recorder.record(session, &mut self.prompt_files);
         }
     }
 

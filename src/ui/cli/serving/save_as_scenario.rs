@@ -7,23 +7,21 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::runner::{Branch, Session, Timeline};
+use crate::runner::Session;
 use crate::scenario::Overrides;
-use crate::scenario::inline_manifests::inline_scenario;
 use crate::scenario::load::load;
-use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::input_sources::{InputSources, check_extension, list_dir};
 use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::prompt_files::PromptFiles;
 use crate::cli::output::{atomic_write, private_files};
-use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::read_text_file;
 use crate::cli::scenario_paths::relocate;
 use crate::cli::windows_support::display_path;
-use crate::cli::workspace_root::{STATE_DIR, locate};
+use crate::cli::workspace_root::{STATE_DIR, locate, name_in_workspace};
 
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename = "Saved")]
@@ -51,20 +49,6 @@ impl SavedScenarioFile {
     }
 }
 
-/// Starts the session of a timeline that was loaded from `prepared`.
-pub(crate) fn begin_session(prepared: &PreparedPlan, timeline: Timeline) -> Session {
-    let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
-    let scenario = scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
-    let scenario =
-        scenario.map(|source| inline_scenario(source, &prepared.plan, &prepared.sources));
-    let (path, source) = scenario.map(|ScenarioSource { name, text }| (name, text)).unzip();
-    Session::open_ended(
-        path.unwrap_or_default(),
-        Branch::new(source, timeline),
-        prepared.plan.until,
-    )
-}
-
 /// The numbers of the branches that the user has left by rewinding, oldest first. These front ends never return to
 /// a branch.
 pub(super) fn left_branches(session: &Session) -> Range<usize> {
@@ -90,6 +74,16 @@ pub(super) fn unused_name(session: &Session) -> String {
     names.find(|name| find_taken_name(session, name).is_none()).unwrap_or_default()
 }
 
+/// An unused name beside `file`, which another program has written: `lab-2.ron` for `lab.ron`.
+pub(super) fn name_beside(session: &Session, file: &str) -> String {
+    if name_in_workspace(file).starts_with(".prova/serve-") {
+        return unused_name(session);
+    }
+    let stem = Path::new(file).with_extension("");
+    let mut names = (2..=u32::MAX).map(|number| format!("{}-{number}.ron", stem.display()));
+    names.find(|name| find_taken_name(session, name).is_none()).unwrap_or_default()
+}
+
 fn find_taken_name(session: &Session, file: &str) -> Option<String> {
     file_names(session, file).find(|file| atomic_write::is_path_taken(Path::new(file)))
 }
@@ -111,12 +105,14 @@ fn saved_branches(session: &Session) -> impl Iterator<Item = usize> {
 /// Errors: a localized message.
 pub(super) fn save_session(
     session: &Session,
+    prompt_files: &PromptFiles,
     file: &str,
     lang: Lang,
 ) -> Result<Vec<SavedScenarioFile>, String> {
     check_can_save(session, file, lang)?;
     for (number, file) in saved_branches(session).zip(file_names(session, file)) {
         create_file(session, number, &file, lang)?;
+        prompt_files.copy_to(&file);
     }
     Ok(describe_files(session, file_names(session, file), lang))
 }
@@ -169,16 +165,15 @@ pub(super) fn branch_name(file: &str, number: usize) -> String {
     format!("{}-branch-{number}.ron", Path::new(file).with_extension("").display())
 }
 
-/// The file that holds the absolute path of the last session that the user named with `--save`.
+/// The file that holds the path of the last session that the user named with `--save`. It is relative to the
+/// workspace, unless the session lies outside or an earlier release wrote it.
 const LAST_NAMED_SESSION: &str = ".prova/last-session";
 
 /// Lets [`newest_session`] find a session that is not in `.prova`. An error is ignored, because the
 /// user can still open the session by its name.
 pub(super) fn remember_named_session(file: &str) {
-    if let Ok(path) = std::path::absolute(file) {
-        let record = locate(LAST_NAMED_SESSION);
-        let _ = private_files::replace(Path::new(&record), display_path(&path).as_bytes());
-    }
+    let record = locate(LAST_NAMED_SESSION);
+    let _ = private_files::replace(Path::new(&record), name_in_workspace(file).as_bytes());
 }
 
 /// The session of `shell` or `serve` that was written last. The `.prova` of the current folder counts too, because
@@ -191,6 +186,9 @@ pub(crate) fn newest_session() -> Option<String> {
         Some((number, name))
     });
     let named = read_text_file::read(locate(LAST_NAMED_SESSION)).ok().map(|name| {
+        if Path::new(&name).is_relative() {
+            return (0, locate(&name));
+        }
         let here = std::env::current_dir().unwrap_or_default();
         (0, Path::new(&name).strip_prefix(here).map_or_else(|_| name.clone(), display_path))
     });

@@ -1,5 +1,5 @@
 //! Follows the current namespace in a server's kubeconfig, which the user's own kubectl rewrites, so that
-//! `prova shell --resume` continues the session in that namespace.
+//! `--resume` continues the session in that namespace.
 
 use std::path::PathBuf;
 use std::time::SystemTime;
@@ -19,8 +19,19 @@ pub(crate) struct NamespaceWatch {
 }
 
 impl NamespaceWatch {
-    pub(crate) fn new(kubeconfig: PathBuf) -> NamespaceWatch {
-        NamespaceWatch { kubeconfig, modified: None, namespace: String::new() }
+    /// Starts in the namespace in which a resumed session was left.
+    pub(crate) fn new(kubeconfig: PathBuf, session: &Session) -> NamespaceWatch {
+        let now = session.timeline().run().now();
+        let mut versions = session.current_branch().kubeconfigs().iter();
+        let saved = versions.rfind(|(at, _)| *at <= now && session.saved_clock().is_some());
+        let namespace = saved.and_then(|(_, text)| {
+            kubeconfig_location::namespace_of(&serde_json::from_str(text).ok()?)
+        });
+        NamespaceWatch { kubeconfig, modified: None, namespace: namespace.unwrap_or_default() }
+    }
+
+    pub(crate) fn current(&self) -> &str {
+        &self.namespace
     }
 
     /// Passes a change of the namespace to the session.
@@ -45,7 +56,11 @@ impl NamespaceWatch {
             &["config", "set-context", "--current", &flag].map(str::to_owned),
         ));
         session.write(|timeline| shell.poll(timeline));
-        session.set_kubeconfig(shell.kubeconfig());
+        let now = session.timeline().run().now();
+        let mut versions = session.current_branch().kubeconfigs().to_vec();
+        versions.retain(|(at, _)| *at < now);
+        versions.extend(shell.kubeconfig().map(|text| (now, text.to_owned())));
+        session.set_kubeconfigs(versions);
         self.namespace = namespace;
     }
 }

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::dashboard::app::HostEffect;
 use crate::kernel::Span;
 use crate::prompt_shell::{HostFiles, Output, Status, Workstation, screen_text};
-use crate::runner::{Branch, Session, Timeline};
+use crate::runner::{Branch, Session, Timeline, WriteOutcome};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::shell::ShellText;
@@ -18,6 +18,7 @@ use super::session_recorder::{RecordedSession, SessionRecorder};
 use crate::cli::editor_command::configured_editor;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
+use crate::cli::output::prompt_files::PromptFiles;
 use crate::cli::read_text_file::stdin_refusal;
 use crate::cli::{kubectl_files, shell_files};
 
@@ -29,6 +30,8 @@ pub(crate) struct ShellDriver {
     is_exercise: bool,
     /// Saves the session as it changes.
     pub(crate) recorder: Option<SessionRecorder>,
+    /// The files of the workstation, as they are kept with the session.
+    pub(crate) prompt_files: PromptFiles,
     /// Whether another thread reads standard input, and so would consume the key presses meant for an editor.
     pub(crate) is_input_shared: bool,
 }
@@ -46,7 +49,14 @@ impl ShellDriver {
         session: Session,
         recorder: Option<SessionRecorder>,
     ) -> ShellDriver {
-        ShellDriver { workstation, session, is_exercise: false, recorder, is_input_shared: false }
+        ShellDriver {
+            workstation,
+            session,
+            is_exercise: false,
+            recorder,
+            prompt_files: PromptFiles::default(),
+            is_input_shared: false,
+        }
     }
 
     pub(crate) fn for_exercise(workstation: Workstation, timeline: Timeline) -> ShellDriver {
@@ -64,28 +74,35 @@ impl ShellDriver {
 
     /// Runs the shell until it blocks. Its writes are saved before their output is shown.
     pub(crate) fn poll(&mut self, screen: &mut CliScreen) -> Status {
-        let before = self.timeline().run().now();
-        let (status, _) = self.session.write(|timeline| self.workstation.poll(timeline));
+        let (before, was_idle) = (self.timeline().run().now(), self.workstation.is_idle());
+        let was_running = !matches!(self.workstation.status(), Status::Ready | Status::Reading);
+        let (status, outcome) = self.session.write(|timeline| self.workstation.poll(timeline));
         screen.unsaved.update(Some(&self.workstation));
-        self.session.set_kubeconfig(self.workstation.kubeconfig());
+        self.session.set_kubeconfigs(self.workstation.kubeconfigs());
+        let Some(recorder) = &mut self.recorder else { return status };
 
-        let is_rewound = self.timeline().run().now() < before;
-        if let Some(recorder) = &mut self.recorder {
-            if matches!(status, Status::Sleeping(_)) || is_rewound {
-                recorder.on_clock_moved();
-            }
-            if status == Status::Ready && !self.workstation.has_unfinished_job() {
-                recorder.on_idle();
-            }
-            recorder.record(&self.session);
-            recorder.take_warning().iter().for_each(|warning| self.workstation.note(warning));
+        // The branch that was left keeps the files from before the rewind.
+        if outcome == WriteOutcome::Branched {
+            recorder.record(&self.session, &mut self.prompt_files);
         }
+        if self.prompt_files.follow(Some(&self.workstation)) {
+            self.session.note_side_change();
+        }
+        if matches!(status, Status::Sleeping(_)) || self.session.timeline().run().now() < before {
+            recorder.on_clock_moved();
+        }
+        let has_job_ended = !was_idle && self.workstation.is_idle();
+        if was_running && matches!(status, Status::Ready | Status::Reading) || has_job_ended {
+            recorder.on_command_ended();
+        }
+        recorder.record(&self.session, &mut self.prompt_files);
+        recorder.take_warnings().iter().for_each(|warning| self.workstation.note(warning));
         status
     }
 
     /// Completes the files of a session that is being recorded, and reports them.
     pub(crate) fn finish_recording(&mut self, screen: &mut CliScreen) -> Option<RecordedSession> {
-        Some(self.recorder.take()?.finish(&self.session, screen))
+        Some(self.recorder.take()?.finish(&self.session, &mut self.prompt_files, screen))
     }
 
     /// Call this when the shell ends. Reports the jobs that end with it, unless the shell has done so.
@@ -129,12 +146,13 @@ impl ShellDriver {
     }
 
     /// Writes the session as a scenario.
-    pub(crate) fn save(&self, file: &str, screen: &mut CliScreen) -> HostFiles {
+    pub(crate) fn save(&mut self, file: &str, screen: &mut CliScreen) -> HostFiles {
         let lang = screen.lang;
         if self.is_exercise {
             return Err(ShellText::NoSession.text(lang).to_owned());
         }
-        save_session(&self.session, file, lang)?
+        self.prompt_files.follow(Some(&self.workstation));
+        save_session(&self.session, &self.prompt_files, file, lang)?
             .iter()
             .for_each(|saved| screen.print_info(&saved.text(lang)));
         Ok(Vec::new())

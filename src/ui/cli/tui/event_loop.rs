@@ -204,6 +204,9 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         at = at.or_else(|| Some(first_failure?.at.as_ref()?.value.to_string()));
         let progress = ProgressIndicator::start(CliMessage::Starting, screen);
         let result = app.open(to_opened_scenario(&prepared, lesson));
+        if at.is_none() && result.is_ok() {
+            return_to_saved_time(&mut app);
+        }
         drop(progress);
         result.map_err(|error| {
             let reason = CliMessage::CannotBuild.fill(screen.lang, &[("reason", error)]);
@@ -227,6 +230,16 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         app.set_projector(true);
     }
     Ok(app)
+}
+
+/// Moves a reopened session to where it was left. No key may cut that short, because a write before the user's
+/// last step would leave that step behind.
+fn return_to_saved_time(app: &mut App) {
+    let Some(at) = app.live_session().and_then(|live| live.saved_clock()) else { return };
+    app.seek(at, None);
+    while app.is_chasing() {
+        app.tick(Span::ZERO);
+    }
 }
 
 /// Pairs the plan with the scenario text that sessions are saved into, which includes the command-line

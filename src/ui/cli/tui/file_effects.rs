@@ -94,13 +94,18 @@ impl TerminalHost {
             let summary = message.lines().next().unwrap_or_default();
             app.tell(Role::Warning, before.unwrap_or_default() + summary);
         }
+        let mut archived = ArchivedFiles::default();
+        let messages = archived.reopen(app);
+        if !messages.is_empty() {
+            app.tell(Role::Warning, messages.join(" "));
+        }
         let history = HistoryFile::open();
         app.restore_prompt_history(history.entries());
         TerminalHost {
             watch: ExerciseWatcher::new(),
             session_writer: SessionWriter::default(),
             run_number: app.run_number(),
-            archived: ArchivedFiles::default(),
+            archived,
             server: DashboardServer::default(),
             unsaved,
             history,
@@ -122,9 +127,17 @@ impl TerminalHost {
         // Opening another scenario starts a new session.
         if std::mem::replace(&mut self.run_number, app.run_number()) != app.run_number() {
             self.session_writer = SessionWriter::default();
+            self.archived.on_run_closed();
+        }
+        if self.archived.prompt.follow(app.shell()) {
+            app.note_side_change();
+        }
+        if !app.is_playing() && !app.is_chasing() && app.is_shell_idle() {
+            self.session_writer.flush_next_update();
         }
         let Some(mut session) = DashboardSession::of(app, &mut self.archived) else { return };
-        if let Some(warning) = self.session_writer.update(&mut session, app.look().lang) {
+        let warning = self.session_writer.update(&mut session, app.look().lang);
+        if let Some(warning) = warning.or(self.archived.warning.take()) {
             app.tell(Role::Warning, warning);
         }
     }
@@ -276,6 +289,7 @@ impl TerminalHost {
         announce: bool,
         screen: &mut CliScreen,
     ) -> CliExit {
+        app.finish_deferred_action();
         self.finish_background_writes(app, screen);
         let lang = screen.lang;
         let mut exit = self.close_session(app, announce, screen);
@@ -323,6 +337,7 @@ impl TerminalHost {
             result.map_err(write_error_mapper(name)),
         ) {
             app.saved();
+            self.archived.prompt.copy_to(name);
             self.session_writer.remove_rescue_copy();
             self.saved = app.done();
             let written = CliMessage::Wrote.fill(lang, &[("file", name)]);

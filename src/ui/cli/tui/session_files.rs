@@ -8,20 +8,20 @@ use std::io::{self, ErrorKind};
 use std::path::Path;
 
 use crate::dashboard::app::App;
-use crate::prompt_shell::Workstation;
-use crate::runner::Timeline;
-use crate::scenario::insert_source_entry::{field_span, with_field};
+use crate::runner::Session;
+use crate::ui_texts::output_files::OutputFileText;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::output::atomic_write::{self, StateDirLock};
 use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
-use crate::cli::output::growing_scenario::{GrowingScenario, SessionTimes};
+use crate::cli::output::growing_scenario::GrowingScenario;
 use crate::cli::output::newer_format_files::check_session_version;
 use crate::cli::output::private_files;
-use crate::cli::output::session_writer::{Revision, SessionState, Store, StoredSession};
+use crate::cli::output::prompt_files::{PromptFiles, remove_files_of};
+use crate::cli::output::session_writer::{SessionState, Store, StoredSession};
 use crate::cli::scenario_paths::relocate;
-use crate::cli::workspace_root::{STATE_DIR, locate};
+use crate::cli::workspace_root::{STATE_DIR, locate, name_in_workspace};
 
 const SESSION_FILE: &str = ".prova/oturum.ron";
 
@@ -53,15 +53,7 @@ const RENDERED_NAME: &str = "session.ron";
 
 /// The current session as a scenario for `file`, or `None` if there is nothing to save.
 pub(crate) fn session_text(app: &App, file: &str) -> Option<String> {
-    let mut text = app.session(RENDERED_NAME)?;
-    // A session of the shell must not continue before the steps that the dashboard has added.
-    if let Some(until) = field_span(&text, "clock").and_then(|_| field_span(&text, "until")) {
-        text = with_field(&text, &["clock"], &text[until.start..until.end])?;
-    }
-    if let Some(kubeconfig) = app.shell().and_then(Workstation::kubeconfig) {
-        text = with_field(&text, &["kubeconfig"], &format!("{kubeconfig:?}"))?;
-    }
-    relocate(&text, RENDERED_NAME, file)
+    relocate(&app.session(RENDERED_NAME)?, RENDERED_NAME, file)
 }
 
 /// The files besides [`session_file`] that a dashboard has written.
@@ -72,9 +64,41 @@ pub(crate) struct ArchivedFiles {
     /// The alternative file to save to if [`session_file`] has a newer format version, and the error that
     /// explains why.
     pub(crate) fallback: Option<(String, FileAccessError)>,
+    /// The contents of [`session_file`], if the open run is that session, reopened.
+    reopened: Option<Vec<u8>>,
+    /// The prompt's files, which are kept with the session.
+    pub(crate) prompt: PromptFiles,
+    /// The message for the user if they cannot be.
+    pub(crate) warning: Option<String>,
 }
 
 impl ArchivedFiles {
+    /// Gives the prompt the files of the saved session that the dashboard has opened, if it has opened one. Returns
+    /// the messages for the user.
+    pub(crate) fn reopen(&mut self, app: &mut App) -> Vec<String> {
+        let Some(live) = app.live_session().filter(|live| live.saved_clock().is_some()) else {
+            return Vec::new();
+        };
+        let (file, now) = (live.path().to_owned(), live.timeline().run().now());
+        let mut messages = Vec::new();
+        if name_in_workspace(&file) == SESSION_FILE {
+            self.reopened = std::fs::read(&file).ok();
+            messages.extend(private_files::newer_rescue_copy(Some(&file)).map(|copy| {
+                OutputFileText::NewerSessionCopy.fill(app.look().lang, &[("file", copy)])
+            }));
+        }
+        self.prompt = PromptFiles::read(&file);
+        if !self.prompt.is_empty() {
+            messages.extend(self.prompt.restore(app.start_shell(), now));
+        }
+        messages
+    }
+
+    /// Call this when the dashboard has opened another run.
+    pub(crate) fn on_run_closed(&mut self) {
+        self.reopened = None;
+    }
+
     /// Returns the files to which other sessions were moved when this session was saved.
     pub(crate) fn moved(&self) -> impl Iterator<Item = &String> {
         self.moved.iter().filter(|name| Path::new(name).exists())
@@ -89,6 +113,7 @@ impl ArchivedFiles {
             if !names.any(|name| std::fs::read(name).is_ok_and(|bytes| bytes == text.as_bytes())) {
                 let archive = next_archive_path(&archived);
                 private_files::create(Path::new(&archive), text.as_bytes())?;
+                self.prompt.copy_to(&archive);
                 self.moved.push(archive);
             }
         }
@@ -103,13 +128,16 @@ impl ArchivedFiles {
         store: Store<'_>,
     ) -> io::Result<()> {
         let latest = session_file();
-        let is_this_session = |bytes: &[u8]| previous.is_some_and(|file| file.contents() == bytes);
+        let reopened = self.reopened.clone();
+        let known = previous.map(GrowingScenario::contents).or(reopened.as_deref());
+        let is_this_session = |bytes: &[u8]| known == Some(bytes);
         let last = match std::fs::read(&latest) {
             Ok(bytes) => Some(bytes),
             Err(error) if error.kind() == ErrorKind::NotFound => None,
             Err(error) => return Err(error),
         };
-        let Some(other) = last.filter(|bytes| !is_this_session(bytes)) else {
+        let has_other_files = self.prompt.are_changed_by_another(&latest);
+        let Some(other) = last.filter(|bytes| has_other_files || !is_this_session(bytes)) else {
             return store(&latest, text, private_files::replace);
         };
 
@@ -123,13 +151,16 @@ impl ArchivedFiles {
         private_files::create(Path::new(&archive), &other)?;
         store(&latest, text, private_files::replace)
             .inspect_err(|_| drop(std::fs::remove_file(&archive)))?;
+        self.prompt.on_other_session_moved(&latest, &archive);
 
         // Remove this session's earlier state if another dashboard archived it.
         let mut names = archived.iter().rev().map(|(_, name)| name);
-        if let Some(name) =
-            names.find(|name| std::fs::read(name).is_ok_and(|bytes| is_this_session(&bytes)))
+        if previous.is_some()
+            && let Some(name) =
+                names.find(|name| std::fs::read(name).is_ok_and(|bytes| is_this_session(&bytes)))
         {
             let _ = std::fs::remove_file(name);
+            remove_files_of(name);
         }
         self.moved.retain(|name| *name != archive);
         self.moved.push(archive);
@@ -140,16 +171,23 @@ impl ArchivedFiles {
 /// The scenario that is open in a dashboard.
 pub(crate) struct DashboardSession<'a> {
     app: &'a App,
-    timeline: &'a Timeline,
-    branch: usize,
+    session: &'a Session,
     files: &'a mut ArchivedFiles,
 }
 
 impl<'a> DashboardSession<'a> {
     /// Returns `None` if no scenario is open, or no branch of it needs to be saved.
     pub(crate) fn of(app: &'a App, files: &'a mut ArchivedFiles) -> Option<DashboardSession<'a>> {
-        let ((_, timeline), branch) = (app.timeline()?, app.branch_to_save()?);
-        Some(DashboardSession { app, timeline, branch, files })
+        let session = app.live_session().filter(|_| app.has_work_to_save())?;
+        // Looking at another saved session must not displace the latest one.
+        let is_only_viewed =
+            session.saved_clock().is_some() && !session.is_touched() && files.reopened.is_none();
+        (!is_only_viewed).then_some(DashboardSession { app, session, files })
+    }
+
+    fn has_text(&self) -> bool {
+        let has_changes = self.session.is_changed() || self.session.has_side_changes();
+        has_changes && self.session.current_branch().source().is_some()
     }
 
     fn describe(&self, error: io::Error) -> String {
@@ -159,17 +197,7 @@ impl<'a> DashboardSession<'a> {
 
 impl StoredSession for DashboardSession<'_> {
     fn state(&self) -> SessionState<'_> {
-        let end = self.timeline.end();
-        SessionState {
-            actions: self.timeline.actions(),
-            now: self.timeline.run().now(),
-            times: SessionTimes { end, clock: end },
-            revision: Revision {
-                branch: self.branch,
-                kubeconfig: self.app.shell().and_then(Workstation::kubeconfig).map(str::to_owned),
-                trial_count: self.timeline.known().trial_count(),
-            },
-        }
+        SessionState::of(self.session, &self.files.prompt)
     }
 
     fn text(&self, file: &str) -> Option<String> {
@@ -182,6 +210,14 @@ impl StoredSession for DashboardSession<'_> {
 
     fn lock(&self) -> Result<Option<StateDirLock>, String> {
         atomic_write::acquire_state_dir_lock().map(Some).map_err(|error| self.describe(error))
+    }
+
+    fn keep_prompt_files(&mut self) {
+        let file = self.files.fallback.as_ref().map_or_else(session_file, |(file, _)| file.clone());
+        // If the current branch has no text, the file holds another session.
+        if self.has_text() {
+            self.files.warning = self.files.prompt.keep_with(&file, self.app.look().lang);
+        }
     }
 
     fn rewrite(

@@ -24,7 +24,7 @@ use super::terminal_setup::convert_prompt_key;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::prompt_history::HistoryFile;
 use crate::cli::serving::real_time_pacing::{PacingClock, advance_one_slice};
-use crate::cli::serving::shell_driver::ShellDriver;
+use crate::cli::serving::shell_driver::{INTERRUPTED, ShellDriver};
 use crate::cli::serving::shutdown_signals::catch_signals_around_editor;
 use crate::cli::shell_files::list_folder;
 
@@ -115,11 +115,26 @@ fn event_reader() -> io::Result<impl Fn(Duration) -> io::Result<Option<Event>>> 
 /// Errors: terminal I/O failed, or [`ShellHost::after_poll`] returned an error.
 pub(crate) fn run_in_terminal(
     host: &mut dyn ShellHost,
+    clock: PacingClock,
+    screen: &mut CliScreen,
+) -> io::Result<i32> {
+    let result = run_until_exit(host, clock, screen);
+    if stdout().is_terminal() {
+        return result;
+    }
+    // A closed terminal can fail a read or a write before its SIGHUP arrives.
+    screen.on_terminal_closed();
+    Ok(INTERRUPTED)
+}
+
+fn run_until_exit(
+    host: &mut dyn ShellHost,
     mut clock: PacingClock,
     screen: &mut CliScreen,
 ) -> io::Result<i32> {
-    let (mut terminal, shutdown, mut warned) =
-        (LineTerminal::with_history(), catch_signals_around_editor(), String::new());
+    let (mut terminal, shutdown) = (LineTerminal::with_history(), catch_signals_around_editor());
+    // The user knows of the files that a resumed session has brought back.
+    let mut warned = host.shell().workstation.unsaved_files().join(" ");
     let next_event = event_reader()?;
     screen.unsaved.watch_terminal(screen.lang);
     set_raw_mode(true)?;
@@ -181,7 +196,7 @@ pub(crate) fn run_in_terminal(
     }
     drop(terminal);
     host.shell().report_cut_jobs(screen);
-    Ok(130)
+    Ok(INTERRUPTED)
 }
 
 impl LineTerminal {

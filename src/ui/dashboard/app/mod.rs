@@ -108,6 +108,7 @@ impl App {
         self.ui.open_count += 1;
         self.ui.overlay = None;
         self.kubectl.close();
+        self.kubectl.follow_opened_run(&self.ui);
         self.ui.cache = PageCache::default();
         Ok(())
     }
@@ -153,10 +154,17 @@ impl App {
         ])
     }
 
-    /// The index of the current branch, if it or another branch has changes that can be saved as a scenario.
-    pub fn branch_to_save(&self) -> Option<usize> {
-        let session = self.ui.session.as_ref()?;
-        session.live.has_savable_changes().then_some(session.live.current_number())
+    /// Whether the open run has something of the user's that can be saved as a scenario. In the course, only actions
+    /// and forks count, because lessons and exercises set up the prompt themselves.
+    pub fn has_work_to_save(&self) -> bool {
+        let Some(live) = self.live_session() else { return false };
+        let has_source = live.current_branch().source().is_some();
+        live.has_savable_changes() || live.has_side_changes() && has_source && !self.is_in_course()
+    }
+
+    /// Whether an exercise or a lesson of the guided path is open.
+    pub fn is_in_course(&self) -> bool {
+        self.current_exercise_id().is_some() || self.current_chapter_id().is_some()
     }
 
     /// Marks the session as saved.
@@ -212,7 +220,7 @@ impl App {
 
     /// Returns to the list of lessons, after warning about unsaved changes.
     pub(super) fn close_scenario(&mut self) {
-        if self.ui.warn_if_unsaved() {
+        if self.cancel_deferred_input() || self.ui.warn_if_unsaved() {
             return;
         }
         self.ui.session = None;
@@ -255,6 +263,9 @@ impl App {
 
     /// Seeks to a fraction of the timeline, from 0 to 10,000.
     pub fn scrub(&mut self, share: u64) {
+        if let Some(queue) = self.deferred_input() {
+            return queue.push_back(input::deferred_input::DeferredInput::Scrub(share));
+        }
         if let Some(session) = &mut self.ui.session {
             session.go_to_fraction(share);
         }

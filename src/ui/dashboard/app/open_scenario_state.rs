@@ -17,7 +17,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::VIEWS;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
-use crate::runner::{Branch, BranchOrigin, RunOptions, Session, Timeline};
+use crate::runner::{Branch, BranchOrigin, Session, Timeline};
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::insert_source_entry::{is_valid_ron, rebase_paths};
@@ -164,11 +164,12 @@ impl OpenScenario {
         let view = super::scene_view::default_view(&plan);
         let lesson_source = (lesson, Lang::Tr);
         let lesson = find_lesson(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
-        let timeline = Timeline::new(plan, RunOptions::default())?;
         let pace = if lesson.is_some() { PlaybackSpeed::Facts } else { PlaybackSpeed::default() };
-        let first = Branch::new(text, timeline).with_origin(Some(scenario_origin(None)));
+        let first = Branch::open(text, plan)?.with_origin(Some(scenario_origin(None)));
+        let live = Session::new(name, first);
         Ok(OpenScenario {
-            live: Session::new(name, first),
+            saved: live.saved_clock().is_some(),
+            live,
             lesson,
             unchanged: None,
             view,
@@ -194,7 +195,6 @@ impl OpenScenario {
             behind: false,
             fast_forward: None,
             animation: TrafficAnimation::default(),
-            saved: false,
             has_background_write: false,
             warned: false,
             leaving: false,
@@ -410,7 +410,7 @@ impl OpenScenario {
     /// Returns the current branch as scenario source to be saved in `file_name`. Returns `None` if nothing
     /// has changed or the branch cannot be represented as a scenario.
     pub(super) fn session_source(&self, file_name: &str) -> Option<String> {
-        if !self.is_changed() {
+        if !self.is_changed() && !self.live.has_side_changes() {
             return None;
         }
         let source = self.live.text(self.live.current_number())?;

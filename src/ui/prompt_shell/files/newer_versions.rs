@@ -43,6 +43,7 @@ impl SessionFiles {
                 copies.entry(path[..end].to_owned()).or_insert(directory);
             }
         }
+        self.revision += 1;
         self.history.iter_mut().for_each(|(_, changes)| changes.extend(copies.clone()));
         paths
     }

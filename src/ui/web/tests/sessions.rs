@@ -28,6 +28,41 @@ fn a_changed_run_reopens_on_its_branch_beside_the_original() {
 }
 
 #[test]
+fn a_run_that_has_slept_past_its_end_reopens_with_the_later_end() {
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
+    page.enter_line(":crash(node(\"n1\"))");
+    page.press_button("kubectl");
+    page.enter_line("sleep 400");
+    assert_eq!(reload(&mut page).digest(), page.digest());
+}
+
+#[test]
+fn a_write_before_an_action_opens_a_branch_also_after_a_reload() {
+    let mut page = TestPage::open("scenario=first-pod&at=25s");
+    page.enter_line(":crash(node(\"n1\"))");
+    let mut reloaded = reload(&mut page);
+    for page in [&mut page, &mut reloaded] {
+        page.enter_line(":goto 15s");
+        page.enter_line(":kubectl create configmap instead; sleep 20");
+        assert!(page.screen().contains("Branch 3 opened"), "{}", page.screen());
+    }
+    assert_eq!(reloaded.digest(), page.digest());
+}
+
+#[test]
+fn a_bookmark_and_the_namespace_survive_a_reload() {
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
+    page.enter_line(":mark my-moment");
+    page.enter_line(":kubectl config set-context --current --namespace=kube-public");
+    let mut page = reload(&mut page);
+    page.press_button("marks");
+    assert!(page.screen().contains("my-moment"), "{}", page.screen());
+    page.press_key("esc");
+    page.enter_line(":kubectl create configmap a -o jsonpath=in-{.metadata.namespace}");
+    assert!(page.screen().contains("in-kube-public"), "{}", page.screen());
+}
+
+#[test]
 fn the_address_of_a_session_opens_nothing_in_another_browser() {
     let mut page = TestPage::open("scenario=first-pod&at=20s");
     page.enter_line(":kubectl create configmap mine");

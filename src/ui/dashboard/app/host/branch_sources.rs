@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, scenario_origin};
-use crate::runner::{Branch, RunOptions, Timeline};
+use crate::runner::Branch;
 use crate::scenario::Plan;
 
 /// One branch of a run.
@@ -30,13 +30,6 @@ pub struct BranchSelection {
 }
 
 impl App {
-    /// The number of user actions in each branch. It changes whenever [`App::branch_sources`] does.
-    pub fn branch_action_counts(&self) -> Vec<usize> {
-        let Some(session) = &self.ui.session else { return Vec::new() };
-        let count = |number| Some(session.live.branch(number)?.timeline().actions().len());
-        (0..session.live.branch_count()).filter_map(count).collect()
-    }
-
     pub fn branch_selection(&self) -> Option<BranchSelection> {
         let session = self.ui.session.as_ref()?;
         let compared = match session.comparison {
@@ -73,9 +66,8 @@ impl App {
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         let mut branches = Vec::new();
         for (source, plan) in sources {
-            let timeline = Timeline::new(plan, RunOptions::default());
-            let timeline = timeline.map_err(|error| error.to_string())?;
-            let branch = Branch::new(Some(source.text), timeline)
+            let branch = Branch::open(Some(source.text), plan)
+                .map_err(|error| error.to_string())?
                 .with_name(&source.name)
                 .with_origin(source.is_original.then(|| scenario_origin(None)))
                 .with_remedy_for(source.remedy.filter(|number| *number < count));
@@ -84,13 +76,15 @@ impl App {
         if session.live.replace_branches(branches, selection.current) {
             session.stop();
             session.clear_branch_specific_targets();
+            session.saved = true;
+            self.kubectl.follow_opened_run(&self.ui);
         }
         Ok(())
     }
 
     /// Opens the comparison of a selection, if it has one.
     pub fn restore_comparison(&mut self, selection: BranchSelection) {
-        let count = self.branch_action_counts().len();
+        let count = self.live_session().map_or(0, |live| live.branch_count());
         if let Some(number) = selection.compared.filter(|number| *number < count) {
             self.ui.compare_with_branch(number);
         }

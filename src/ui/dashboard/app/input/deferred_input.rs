@@ -1,6 +1,8 @@
 //! Holds back input while a run is extended for an action or a write, and then handles it in order.
 //!
 //! Most keys cancel a seek. Here that would drop the action, which cannot be performed before the run has a later end.
+//!
+//! Invariant: an action that has waited is performed, or a notice names it.
 
 use std::collections::VecDeque;
 
@@ -17,11 +19,13 @@ pub(in crate::app) enum DeferredInput {
     Action(Box<UserAction>, SimTime),
     Key(KeyPress),
     Paste(String),
+    /// A click on the timeline.
+    Scrub(u64),
 }
 
 impl App {
     /// The queue, if input has to wait.
-    pub(super) fn deferred_input(&mut self) -> Option<&mut VecDeque<DeferredInput>> {
+    pub(in crate::app) fn deferred_input(&mut self) -> Option<&mut VecDeque<DeferredInput>> {
         let session = self.ui.session.as_mut()?;
         let must_wait = session.is_extending() || !session.deferred_input.is_empty();
         must_wait.then_some(&mut session.deferred_input)
@@ -31,12 +35,41 @@ impl App {
     pub(super) fn defer_key(&mut self, press: KeyPress) -> bool {
         let Some(queue) = self.deferred_input() else { return false };
         if press.ctrl && press.key == Key::Letter('c') {
-            queue.clear();
-            self.ui.stop_playback();
-            return false;
+            // The key must not also quit, because nobody would see the notice.
+            return self.cancel_deferred_input();
         }
         queue.push_back(DeferredInput::Key(press));
         true
+    }
+
+    /// Drops all that waits. Returns whether that included an action, which a notice then names.
+    pub(in crate::app) fn cancel_deferred_input(&mut self) -> bool {
+        let Some(queue) = self.deferred_input().map(std::mem::take) else { return false };
+        self.ui.stop_playback();
+        for input in queue {
+            if let DeferredInput::Action(action, _) = input {
+                self.report_dropped_action(&action);
+                return true;
+            }
+        }
+        false
+    }
+
+    fn report_dropped_action(&mut self, action: &UserAction) {
+        let text = self.words().fill(DashboardText::ActionDropped, &[("words", &action.words)]);
+        self.tell(Role::Warning, text);
+    }
+
+    /// Performs an action that waits for an extension, so that a host that is about to quit saves it.
+    pub fn finish_deferred_action(&mut self) {
+        let Some(session) = &mut self.ui.session else { return };
+        session.deferred_input.retain(|input| matches!(input, DeferredInput::Action(..)));
+        if session.deferred_input.is_empty() {
+            return;
+        }
+        session.stop();
+        session.live.extend(u64::MAX);
+        while self.handle_deferred_input() {}
     }
 
     /// Handles one input, because each may start a seek. Returns whether there was one.
@@ -53,12 +86,12 @@ impl App {
                     self.tell(Role::Bad, error);
                 }
             }
-            // A click has moved the cursor.
-            DeferredInput::Action(..) => {
-                let at = self.ui.format_current_time();
-                let text = self.words().fill(DashboardText::StoppedHere, &[("at", at)]);
-                self.tell(Role::Warning, text);
+            // A button has moved the cursor. The later keys were meant to follow the action.
+            DeferredInput::Action(action, _) => {
+                rest.clear();
+                self.report_dropped_action(&action);
             }
+            DeferredInput::Scrub(share) => self.scrub(share),
             DeferredInput::Key(press) => self.press(press),
             DeferredInput::Paste(text) => self.paste(&text),
         }

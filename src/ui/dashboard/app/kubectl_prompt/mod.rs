@@ -234,16 +234,32 @@ impl KubectlPrompt {
             (self.shell, self.exercise_id) = (None, id.cloned());
         }
         if self.is_open {
-            let lang = ui.display.lang;
-            let start = || {
-                let mut shell = Workstation::new(lang, exercise, true);
-                let plan = ui.session.as_ref().map(|session| session.timeline().run().plan());
-                if let Some(kubeconfig) = plan.and_then(|plan| plan.kubeconfig.as_deref()) {
-                    shell.restore_kubeconfig(kubeconfig);
-                }
-                shell
-            };
-            self.shell.get_or_insert_with(start).lang = lang;
+            self.start_shell(ui, exercise);
+        }
+    }
+
+    fn start_shell(&mut self, ui: &UiState, exercise: Option<&Exercise>) -> &mut Workstation {
+        let start = || {
+            let mut shell = Workstation::new(ui.display.lang, exercise, true);
+            if let Some(session) = &ui.session {
+                let kubeconfigs = session.live.current_branch().kubeconfigs();
+                shell.restore_kubeconfigs(kubeconfigs, session.now());
+            }
+            shell
+        };
+        let shell = self.shell.get_or_insert_with(start);
+        shell.lang = ui.display.lang;
+        shell
+    }
+
+    /// Gives a shell that outlives its run the namespace of the run that has just been opened, if that has its own.
+    pub(super) fn follow_opened_run(&mut self, ui: &UiState) {
+        let (Some(shell), Some(session)) = (&mut self.shell, &ui.session) else { return };
+        let kubeconfigs = session.live.current_branch().kubeconfigs();
+        if session.live.saved_clock().is_some() || !kubeconfigs.is_empty() {
+            shell.on_rewind(true);
+            shell.restore_kubeconfigs(kubeconfigs, session.now());
+            self.position = None;
         }
     }
 

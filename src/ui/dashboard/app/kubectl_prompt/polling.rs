@@ -39,6 +39,10 @@ impl KubectlPrompt {
             let (Status::Sleeping(until), Some(session)) = (self.status(), session) else { break };
             let (until, was_playing) = (until.min(session.timeline().end()), session.playing);
             self.slept += until.since(session.now());
+            // As in `prova shell`, a sleep changes a session that was reopened.
+            if session.live.saved_clock().is_some() {
+                session.live.note_side_change();
+            }
             session.go_to_time(until);
             (session.playing, has_changed) = (was_playing, true);
         }
@@ -113,6 +117,7 @@ impl KubectlPrompt {
         shell.can_extend_run = self.exercise_id.is_none() && session.live.has_room_to_extend();
         let outcome =
             session.lend_session(&name, |live| live.write(|timeline| shell.poll(timeline)).1);
+        session.live.set_kubeconfigs(shell.kubeconfigs());
         let has_written = outcome != WriteOutcome::Unchanged;
         let has_branched = outcome == WriteOutcome::Branched;
         // A job gets a turn after each step of playback, and playing from event to event skips the time between.

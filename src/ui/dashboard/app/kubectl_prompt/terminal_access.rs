@@ -44,6 +44,20 @@ impl App {
         self.kubectl.shell.as_mut()
     }
 
+    /// Starts the prompt's shell without opening the prompt.
+    pub fn start_shell(&mut self) -> &mut Workstation {
+        let exercise = self.exercises.exercise();
+        self.kubectl.prepare_shell(&self.ui, exercise);
+        self.kubectl.start_shell(&self.ui, exercise)
+    }
+
+    /// Tells the open run that the host has something to keep with it, such as a file of the prompt.
+    pub fn note_side_change(&mut self) {
+        if let Some(session) = &mut self.ui.session {
+            session.live.note_side_change();
+        }
+    }
+
     /// The prompt's shell, if it has been started.
     pub fn shell(&self) -> Option<&Workstation> {
         self.kubectl.shell.as_ref()

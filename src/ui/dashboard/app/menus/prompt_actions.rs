@@ -169,7 +169,7 @@ impl App {
             PromptKind::Action => self.run_typed_action(input),
             PromptKind::Mark => {
                 if let Some(session) = &mut self.ui.session {
-                    session.timeline_mut().set_bookmark(input);
+                    session.live.set_bookmark(input);
                 }
                 self.tell(Role::Mark, DashboardText::MarkSet.fill(lang, &[("name", input)]));
                 Ok(())
