@@ -17,6 +17,7 @@ use crate::{
 };
 
 mod client_certificates;
+mod dialogues;
 mod generated_secrets;
 mod raw_requests;
 mod sessions;
