@@ -107,7 +107,8 @@ impl UiState {
             ));
         };
         let run = session.timeline().run();
-        let is_revealed = |at: SimTime| !session.hides_future || at <= session.reached;
+        let is_revealed =
+            |at: SimTime| !session.spoilers.hides_future || at <= session.spoilers.reached;
         for (number, step) in
             run.plan().steps.iter().enumerate().filter(|(_, step)| is_revealed(step.at))
         {
@@ -202,7 +203,7 @@ impl UiState {
     /// Announces the current branch. If `start` is given, its timeline is at time zero and is advanced to that time.
     pub(super) fn show_new_branch(&mut self, start: Option<SimTime>) {
         let Some(session) = &mut self.session else { return };
-        session.saved = false;
+        session.closing.saved = false;
         session.clear_branch_specific_targets();
         if let Some(start) = start {
             session.go_to_time(start);
@@ -355,7 +356,7 @@ impl OpenScenario {
     fn base_branch(&self) -> Option<usize> {
         let (branch, timeline) = (self.live.current_branch(), self.timeline());
         let base = branch.remedy_for().unwrap_or(0);
-        let is_hidden = self.hides_answers() || self.has_open_questions;
+        let is_hidden = self.hides_answers() || self.spoilers.has_open_questions;
         let is_ended_fork = !branch.is_original() && timeline.run().is_over() && !is_hidden;
         let has_same_end = self.live.branch(base)?.timeline().end() == timeline.end();
         (is_ended_fork
@@ -410,6 +411,6 @@ impl OpenScenario {
         self.comparison = Some(other);
         self.shows_field_diff = false;
         self.focus = super::Focus::Main;
-        self.comparison_pane = super::input::selection::PaneNavigation::default();
+        self.panes.comparison = super::input::selection::PaneNavigation::default();
     }
 }

@@ -103,9 +103,9 @@ impl OpenScenario {
         let mut bookmarks = self.marks();
         bookmarks.retain(|mark| {
             mark.kind == MarkKind::Own
-                || mark.kind == MarkKind::Bookmark && !self.has_open_questions
+                || mark.kind == MarkKind::Bookmark && !self.spoilers.has_open_questions
         });
-        let hides_answers = self.hides_answers() || self.has_open_questions;
+        let hides_answers = self.hides_answers() || self.spoilers.has_open_questions;
         let inputs = StopInputs { bookmarks, hides_answers, has_step_notes: !self.is_fork() };
         if is_new || has_changed || inputs != lecture.inputs {
             let StopInputs { bookmarks: marks, has_step_notes, .. } = &inputs;
@@ -119,16 +119,18 @@ impl OpenScenario {
 
     /// The stop at the cursor, while the run stands still.
     fn current_stop(&self) -> Option<&Stop> {
-        let index =
-            self.lecture.index_at(self.now()).filter(|_| !self.playing && self.seek.is_none())?;
+        let index = self
+            .lecture
+            .index_at(self.now())
+            .filter(|_| !self.playback.playing && self.seeking.pending.is_none())?;
         self.lecture.stops.get(index)
     }
 
     pub(super) fn seek_to_stop(&mut self, direction: Direction, lang: Lang) -> PlaybackUpdate {
         // A seek that is under way, such as that of `--at`, counts as finished.
-        let origin = if let Some(PendingSeek::Stop(seek)) = &self.seek {
+        let origin = if let Some(PendingSeek::Stop(seek)) = &self.seeking.pending {
             seek.origin
-        } else if let Some(PendingSeek::To(SeekTarget::Time(target), _)) = self.seek {
+        } else if let Some(PendingSeek::To(SeekTarget::Time(target), _)) = self.seeking.pending {
             target.min(self.timeline().end())
         } else {
             self.now()
@@ -180,7 +182,7 @@ impl OpenScenario {
 
     fn close_panels(&mut self) {
         (self.focus, self.explained, self.comparison) = (Focus::Main, None, None);
-        for pane in &mut self.panes {
+        for pane in &mut self.panes.views {
             *pane = Default::default();
         }
     }
@@ -194,7 +196,7 @@ impl OpenScenario {
         };
         self.view = find_view(name).unwrap_or(0);
 
-        let pane = &mut self.panes[self.view];
+        let pane = &mut self.panes.views[self.view];
         if let StopView::Election(group) = view
             && let Some((_, page)) = GROUP_PAGES.into_iter().find(|(known, _)| known == group)
         {
@@ -222,9 +224,9 @@ impl App {
         let is_run_alone = !self.exercises.is_open() && !self.lessons.is_active();
         if let Some(session) = self.ui.session.as_mut().filter(|_| is_run_alone) {
             session.focus = Focus::Main;
-            session.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
+            session.reading.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
             // No stop lies at the very start. Any other kind of seek must reach its own target.
-            let is_past_start = match session.seek {
+            let is_past_start = match session.seeking.pending {
                 Some(PendingSeek::To(SeekTarget::Time(_), _)) => true,
                 Some(_) => false,
                 None => session.now() > SimTime::ZERO,
@@ -316,7 +318,8 @@ impl App {
     /// The notes to show: in projector mode all of its stop's, and otherwise those of a bookmark at the cursor.
     pub(super) fn notes_of_stop(&self) -> Vec<String> {
         let session = self.ui.session.as_deref().filter(|_| !self.lessons.is_active());
-        let Some(session) = session.filter(|session| !session.playing && session.seek.is_none())
+        let Some(session) = session
+            .filter(|session| !session.playback.playing && session.seeking.pending.is_none())
         else {
             return Vec::new();
         };

@@ -42,7 +42,7 @@ pub(super) enum PauseAction {
 impl OpenScenario {
     /// Records that the user has seen the current time, and finds the passages that it has reached.
     pub(super) fn mark_time_reached(&mut self) {
-        self.reached = self.reached.max(self.now());
+        self.spoilers.reached = self.spoilers.reached.max(self.now());
         self.find_frames_of_named_scenes();
     }
 
@@ -62,10 +62,10 @@ impl OpenScenario {
     /// Makes the lesson panel follow the run again after the user has scrolled it. A text that cannot follow
     /// this run stays where it is.
     pub(super) fn resume_following(&mut self) {
-        if let Some(notes) = &mut self.own_notes {
-            notes.resume(self.lesson_pane.selected.take());
+        if let Some(notes) = &mut self.reading.own_notes {
+            notes.resume(self.panes.lesson.selected.take());
         } else if self.has_chapter_on_run() && !self.is_fork() {
-            self.lesson_pane.selected = None;
+            self.panes.lesson.selected = None;
         }
     }
 
@@ -116,9 +116,13 @@ impl OpenScenario {
             original: self.is_fork().then_some(original.as_slice()),
             now: self.now(),
             // Visiting a time must not reveal the answer to an exercise question.
-            reached: if self.has_open_questions { SimTime::ZERO } else { self.reached },
-            secret: self.hides_future,
-            bets: &self.predictions,
+            reached: if self.spoilers.has_open_questions {
+                SimTime::ZERO
+            } else {
+                self.spoilers.reached
+            },
+            secret: self.spoilers.hides_future,
+            bets: &self.spoilers.predictions,
             words,
         }))
     }
@@ -126,7 +130,7 @@ impl OpenScenario {
     /// Whether the lesson panel asks the learner for predictions. It does not when it is only shown beside a
     /// replay, because the countdowns on the cluster map would reveal the answers.
     pub(super) fn notes_ask(&self) -> bool {
-        self.is_reading || self.focus == Focus::Lesson
+        self.reading.is_reading || self.focus == Focus::Lesson
     }
 
     /// The lesson panel's page: the chapter, or else the scenario's notes.
@@ -140,8 +144,8 @@ impl OpenScenario {
             let is_builtin = embedded_assets::text(self.name()).is_some();
             let all_reached = self.timeline().known().bookmarks().len() == plan.bookmarks.len();
             let is_revealed =
-                all_reached && self.marks().iter().all(|mark| mark.at <= self.reached);
-            let is_revealed = is_revealed && !self.has_open_questions;
+                all_reached && self.marks().iter().all(|mark| mark.at <= self.spoilers.reached);
+            let is_revealed = is_revealed && !self.spoilers.has_open_questions;
             let title = match self.is_fork() {
                 true => DashboardText::InOriginalRun.text(words.lang),
                 false => &plan.title,
@@ -156,7 +160,9 @@ impl OpenScenario {
         let mut marks = self.marks();
         let is_user_mark =
             |mark: &TimeMarker| matches!(mark.kind, MarkKind::Own | MarkKind::Action);
-        let is_revealed = |mark: &TimeMarker| !self.has_open_questions && mark.at <= self.reached;
+        let is_revealed = |mark: &TimeMarker| {
+            !self.spoilers.has_open_questions && mark.at <= self.spoilers.reached
+        };
         // Lessons ask the user to predict when a conditional bookmark is reached, regardless of how the
         // scenario was opened.
         let is_asked = |mark: &TimeMarker| {
@@ -172,7 +178,7 @@ impl OpenScenario {
 
     /// Whether the timeline may show what the user has not reached yet.
     pub(super) fn shows_future(&self) -> bool {
-        !self.hides_future && self.prediction_headline.is_none()
+        !self.spoilers.hides_future && self.spoilers.prediction_headline.is_none()
     }
 
     /// Returns the lesson's start time, which is shortly before the chapter's first timeline marker, when the
@@ -194,7 +200,7 @@ impl OpenScenario {
     }
 
     pub(super) fn enter_reading_mode(&mut self) {
-        (self.is_reading, self.hides_future) = (true, true);
+        (self.reading.is_reading, self.spoilers.hides_future) = (true, true);
         self.focus = Focus::Lesson;
     }
 }
@@ -210,21 +216,22 @@ impl UiState {
 
     pub(super) fn translate_lesson(&mut self) {
         let lang = self.display.lang;
-        let Some(session) = self.session.as_mut().filter(|session| session.lesson_source.1 != lang)
+        let Some(session) =
+            self.session.as_mut().filter(|session| session.reading.lesson_source.1 != lang)
         else {
             return;
         };
         let (id, plan) = (
-            session.lesson_source.0.as_deref(),
+            session.reading.lesson_source.0.as_deref(),
             session.live.first_branch().timeline().run().plan(),
         );
         session.lesson = find_lesson(id, lang, short_name(session.name()), plan);
-        session.lesson_source.1 = lang;
+        session.reading.lesson_source.1 = lang;
     }
 
     /// A headline that does not reveal the answer to the pending prediction.
     pub(super) fn prediction_headline(&self) -> Option<Headline> {
-        let headline = self.session.as_ref()?.prediction_headline.clone()?;
+        let headline = self.session.as_ref()?.spoilers.prediction_headline.clone()?;
         Some(Headline { says: headline, ..Headline::default() })
     }
 
@@ -247,7 +254,8 @@ impl UiState {
     /// Adds the start of the current lesson passage to a cluster diagram that leaves no room for the lesson
     /// panel.
     pub(super) fn add_guiding_sentence(&self, panels: &mut [Panel]) {
-        let Some(session) = self.session.as_deref().filter(|session| session.shows_notes) else {
+        let Some(session) = self.session.as_deref().filter(|session| session.reading.shows_notes)
+        else {
             return;
         };
         let [panel] = panels else { return };
@@ -320,7 +328,7 @@ impl UiState {
         let span =
             span.ok_or_else(|| DashboardText::BetWrong.text(self.display.lang).to_owned())?;
         if let Some(session) = &mut self.session {
-            session.predictions.insert(name.to_owned(), span.0);
+            session.spoilers.predictions.insert(name.to_owned(), span.0);
             session.play();
         }
         self.focus_run_if_narrow();
@@ -337,7 +345,7 @@ impl App {
             .as_ref()
             .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Prediction(_)));
         // When the notes are only shown beside a replay, they do not ask for a prediction.
-        let is_reading = self.ui.session.as_ref().is_some_and(|session| session.is_reading);
+        let is_reading = self.ui.session.as_ref().is_some_and(|session| session.reading.is_reading);
         let is_read =
             panels.iter().any(|panel| panel.focus == Focus::Lesson && (panel.active || is_reading));
         let is_guessing = is_asked || is_read && self.pending_prediction().is_some();
@@ -355,7 +363,7 @@ impl App {
             }
         }
         if let Some(session) = &mut self.ui.session {
-            session.prediction_headline = is_guessing.then_some(headline);
+            session.spoilers.prediction_headline = is_guessing.then_some(headline);
         }
     }
 
@@ -372,18 +380,21 @@ impl App {
     pub(super) fn on_playback_paused(&mut self) -> bool {
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else { return false };
-        if session.playing || session.is_seeking() || session.on_pause == PauseAction::Nothing {
+        if session.playback.playing
+            || session.is_seeking()
+            || session.playback.on_pause == PauseAction::Nothing
+        {
             return false;
         }
         session.mark_time_reached();
-        session.on_pause = PauseAction::Nothing;
+        session.playback.on_pause = PauseAction::Nothing;
         // Opening a scene's view searches for its frame, which moves the cursor. Skip this after stepping,
         // because the search cannot restore a cursor that is between two events with the same time.
-        if !session.animation.stepped {
+        if !session.playback.animation.stepped {
             session.open_view_of_notes();
         }
         // While this is set, the map shows the diagram of the election that has just ended.
-        session.animation.stepped |= session.is_at_election_result();
+        session.playback.animation.stepped |= session.is_at_election_result();
         // The lesson panel already shows the question and the passage.
         let is_reading = session.focus == Focus::Lesson;
         self.announce_current_scripted_fault();
@@ -398,7 +409,7 @@ impl App {
         }
         let unasked = self.pending_prediction().filter(|name| {
             let session = self.ui.session.as_mut();
-            session.is_some_and(|session| session.prompted.insert(name.clone()))
+            session.is_some_and(|session| session.spoilers.prompted.insert(name.clone()))
         });
         unasked.inspect(|name| self.ui.prompt_for_prediction(name)).is_some()
     }

@@ -17,7 +17,7 @@
 //! | `lesson_reader` `scene_view` | the lesson panel; the view and the last frame of a lesson's scene |
 //! | `lecture` | the stops of the open branch, and projector mode |
 //! | `own_notes` | a user's own notes in the lesson panel, which follow the run |
-//! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
+//! | `open_scenario_state` `open_scenario_parts` `branches` | an open scenario with its panes and panels; forks and comparisons |
 //! | `changed_settings` | the effect of `--set` on the verdict and on remedies |
 //! | `replay_search` | the background search for the causes and remedies of an explanation |
 //! | `input` | routing of input to the four parts; commands and selection |
@@ -38,6 +38,7 @@ mod lesson_lookup;
 mod lesson_reader;
 mod lessons;
 mod menus;
+mod open_scenario_parts;
 mod open_scenario_state;
 mod own_notes;
 mod playback;
@@ -96,7 +97,10 @@ impl App {
         if has_chapter {
             self.ui.begin_reading();
         }
-        self.ui.session.iter_mut().for_each(|session| session.shows_notes = session.has_notes());
+        self.ui
+            .session
+            .iter_mut()
+            .for_each(|session| session.reading.shows_notes = session.has_notes());
         Ok(())
     }
 
@@ -170,7 +174,7 @@ impl App {
     /// Marks the session as saved.
     pub fn saved(&mut self) {
         if let Some(session) = &mut self.ui.session {
-            session.saved = true;
+            session.closing.saved = true;
         }
     }
 

@@ -1,6 +1,5 @@
 //! The state of an open scenario: its branches, panes and visible panels.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::api::Kind;
@@ -10,12 +9,11 @@ use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::practice::Request;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{Chapter, embedded_assets};
-use crate::dashboard::app::input::deferred_input::DeferredInput;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::VIEWS;
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::SimTime;
 use crate::observe::Observation;
 use crate::runner::{Branch, BranchOrigin, Session, Timeline};
 use crate::scenario::check::LiveClusterState;
@@ -28,11 +26,8 @@ use crate::ui_texts::Lang;
 use super::changed_settings::UnchangedScenario;
 use super::input::selection::PaneNavigation;
 use super::lesson_lookup::find_lesson;
-use super::lesson_reader::PauseAction;
-use super::playback::election_playback::ElectionPlayback;
-use super::playback::incremental_seek::PendingSeek;
-use super::playback::playback_controls::{FastForward, PlaybackSpeed};
-use super::playback::traffic_animation::TrafficAnimation;
+use super::open_scenario_parts::{Closing, Panes, Playback, Reading, Seeking, Spoilers, Usage};
+use super::playback::playback_controls::PlaybackSpeed;
 use super::replay_search::ReplaySearch;
 
 /// A scenario that the host has loaded for the dashboard to open.
@@ -66,84 +61,21 @@ pub(super) struct OpenScenario {
     pub(super) unchanged: Option<UnchangedScenario>,
     pub(super) view: usize,
     pub(super) last_view: usize,
-    pub(super) panes: Vec<PaneNavigation>,
-    pub(super) lesson_pane: PaneNavigation,
-    pub(super) causes_pane: PaneNavigation,
-    pub(super) task_pane: PaneNavigation,
-    pub(super) comparison_pane: PaneNavigation,
     pub(super) explained: Option<Target>,
     pub(super) search: Option<ReplaySearch>,
     pub(super) comparison: Option<ComparisonBase>,
     /// Whether a branch comparison shows the field diff instead of the outcomes.
     pub(super) shows_field_diff: bool,
     pub(super) focus: Focus,
-    pub(super) pace: PlaybackSpeed,
-    pub(super) playing: bool,
-    pub(super) seek: Option<PendingSeek>,
-    /// The cursor's time when the seek started.
-    pub(super) seek_start: SimTime,
-    pub(super) deferred_input: VecDeque<DeferredInput>,
-    /// The time at which the pending step to the next or previous event began.
-    pub(super) step_origin: Option<SimTime>,
-    /// The compared branch that is catching up, and its target time.
-    pub(super) following: Option<(usize, SimTime)>,
-    /// Elapsed real time that playback has not consumed yet.
-    pub(super) pending_time: Span,
-    /// Whether playback cannot keep up with its speed.
-    pub(super) behind: bool,
-    /// The idle period being fast-forwarded.
-    pub(super) fast_forward: Option<FastForward>,
-    pub(super) animation: TrafficAnimation,
-    /// Whether the user's actions were saved.
-    pub(super) saved: bool,
-    /// Whether a background job of the prompt may still write, so that closing the scenario would cut it off.
-    pub(super) has_background_write: bool,
-    /// Whether the user was warned about unsaved changes.
-    pub(super) warned: bool,
-    /// Whether pressing the close key again will close the scenario.
-    pub(super) leaving: bool,
-    /// Whether the scenario was opened from a chapter, to illustrate it.
-    pub(super) is_reading: bool,
-    /// Whether the lesson text is shown with the cluster diagram, either beside it or as one sentence below
-    /// it.
-    pub(super) shows_notes: bool,
-    /// Whether future events are hidden so that the user can predict them.
-    pub(super) hides_future: bool,
-    /// The latest time that the user has seen.
-    pub(super) reached: SimTime,
-    /// The user's prediction for each bookmark, expressed as the time since the previous bookmark.
-    pub(super) predictions: OrderedMap<String, Span>,
-    /// Whether the exercise has unanswered questions. If so, timeline markers are hidden even at times that
-    /// the user has already visited.
-    pub(super) has_open_questions: bool,
-    /// Whether the run belongs to an exercise or incident that is not solved yet.
-    pub(super) is_unsolved: bool,
-    /// Whether the learner has opened an exercise's run, which then stays visible beside or around the task.
-    pub(super) is_run_open: bool,
-    /// The bookmarks for which a prediction was already requested.
-    pub(super) prompted: OrderedSet<String>,
-    pub(super) on_pause: PauseAction,
-    pub(super) election: Option<ElectionPlayback>,
-    /// The start time of an election whose playback timed out without a winner.
-    pub(super) last_election: Option<SimTime>,
-    /// Whether an API server exposes the timeline to clients.
-    pub(super) is_served: bool,
-    /// The requested chapter id, and the language in which `lesson` was loaded.
-    pub(super) lesson_source: (Option<String>, Lang),
-    /// The user's own notes, which replace the chapter and the scenario's notes.
-    pub(super) own_notes: Option<super::own_notes::OwnNotes>,
-    /// The headline while a prediction is shown and future events must stay hidden.
-    pub(super) prediction_headline: Option<String>,
-    /// The time at which the current lesson step pauses playback.
-    pub(super) stop_at: Option<SimTime>,
     pub(super) lecture: super::lecture::Lecture,
     pub(super) scenes: super::scene_view::SceneState,
-    /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
-    pub(super) is_scratch: bool,
-    /// Whether the run belongs to a lesson's figure, whose playback stops at the result of each election.
-    pub(super) is_figure: bool,
-    /// The simulation step beyond which the run is not simulated in advance.
-    pub(super) max_lookahead_step: Option<u64>,
+    pub(super) panes: Panes,
+    pub(super) playback: Playback,
+    pub(super) seeking: Seeking,
+    pub(super) closing: Closing,
+    pub(super) spoilers: Spoilers,
+    pub(super) reading: Reading,
+    pub(super) usage: Usage,
 }
 
 /// The short name of a scenario: `node-failure` for `scenarios/node-failure.ron`.
@@ -168,58 +100,28 @@ impl OpenScenario {
         let first = Branch::open(text, plan)?.with_origin(Some(scenario_origin(None)));
         let live = Session::new(name, first);
         Ok(OpenScenario {
-            saved: live.saved_clock().is_some(),
+            closing: Closing { saved: live.saved_clock().is_some(), ..Closing::default() },
             live,
             lesson,
             unchanged: None,
             view,
             last_view: 0,
-            panes: vec![PaneNavigation::default(); VIEWS.len()],
-            lesson_pane: PaneNavigation::default(),
-            causes_pane: PaneNavigation::default(),
-            task_pane: PaneNavigation::default(),
-            comparison_pane: PaneNavigation::default(),
             explained: None,
             search: None,
             comparison: None,
             shows_field_diff: false,
             focus: Focus::Main,
-            pace,
-            playing: false,
-            seek: None,
-            seek_start: SimTime::ZERO,
-            deferred_input: VecDeque::new(),
-            step_origin: None,
-            following: None,
-            pending_time: Span::ZERO,
-            behind: false,
-            fast_forward: None,
-            animation: TrafficAnimation::default(),
-            has_background_write: false,
-            warned: false,
-            leaving: false,
-            is_reading: false,
-            shows_notes: false,
-            hides_future: false,
-            reached: SimTime::ZERO,
-            predictions: OrderedMap::new(),
-            has_open_questions: false,
-            is_unsolved: false,
-            is_run_open: false,
-            prompted: OrderedSet::new(),
-            on_pause: PauseAction::default(),
-            election: None,
-            last_election: None,
-            is_served: false,
-            lesson_source,
-            own_notes: None,
-            prediction_headline: None,
-            stop_at: None,
             lecture: super::lecture::Lecture::default(),
             scenes: super::scene_view::SceneState::default(),
-            is_scratch: false,
-            is_figure: false,
-            max_lookahead_step: None,
+            panes: Panes {
+                views: vec![PaneNavigation::default(); VIEWS.len()],
+                ..Panes::default()
+            },
+            playback: Playback { pace, ..Playback::default() },
+            seeking: Seeking::default(),
+            spoilers: Spoilers::default(),
+            reading: Reading { lesson_source, ..Reading::default() },
+            usage: Usage::default(),
         })
     }
 
@@ -256,30 +158,31 @@ impl OpenScenario {
 
     pub(super) fn focused_pane_mut(&mut self) -> &mut PaneNavigation {
         match self.focus {
-            Focus::Main if self.comparison.is_some() => &mut self.comparison_pane,
-            Focus::Main => &mut self.panes[self.view],
-            Focus::Lesson => &mut self.lesson_pane,
-            Focus::Why => &mut self.causes_pane,
-            Focus::Task => &mut self.task_pane,
+            Focus::Main if self.comparison.is_some() => &mut self.panes.comparison,
+            Focus::Main => &mut self.panes.views[self.view],
+            Focus::Lesson => &mut self.panes.lesson,
+            Focus::Why => &mut self.panes.causes,
+            Focus::Task => &mut self.panes.task,
         }
     }
 
     pub(super) fn pane_for_focus(&self, focus: Focus) -> &PaneNavigation {
         match focus {
-            Focus::Main if self.comparison.is_some() => &self.comparison_pane,
-            Focus::Main => &self.panes[self.view],
-            Focus::Lesson => &self.lesson_pane,
-            Focus::Why => &self.causes_pane,
-            Focus::Task => &self.task_pane,
+            Focus::Main if self.comparison.is_some() => &self.panes.comparison,
+            Focus::Main => &self.panes.views[self.view],
+            Focus::Lesson => &self.panes.lesson,
+            Focus::Why => &self.panes.causes,
+            Focus::Task => &self.panes.task,
         }
     }
 
     /// Replaces an earlier run of the same exercise, keeping its view and time.
     pub(super) fn inherit_state_from(&mut self, old: OpenScenario) {
         let now = old.now();
-        (self.view, self.last_view, self.pace) = (old.view, old.last_view, old.pace);
-        self.reached = old.reached;
-        for (pane, old) in self.panes.iter_mut().zip(&old.panes) {
+        (self.view, self.last_view, self.playback.pace) =
+            (old.view, old.last_view, old.playback.pace);
+        self.spoilers.reached = old.spoilers.reached;
+        for (pane, old) in self.panes.views.iter_mut().zip(&old.panes.views) {
             pane.filter = old.filter.clone();
         }
         self.live.inherit_from(old.live);
@@ -289,7 +192,7 @@ impl OpenScenario {
     pub(super) fn show_view(&mut self, view: usize) {
         if view == self.view && self.focus == Focus::Main && self.comparison.is_none() {
             // Pressing the current view's key closes its detail pages.
-            self.panes[view].close_all();
+            self.panes.views[view].close_all();
             return;
         }
         if view != self.view {
@@ -307,7 +210,7 @@ impl OpenScenario {
             self.last_view = self.view;
         }
         (self.view, self.focus, self.comparison) = (index, Focus::Main, None);
-        let pane = &mut self.panes[index];
+        let pane = &mut self.panes.views[index];
         pane.close_all();
         pane.open_detail_page(Target::Named(format!("kind/{kind}")));
         filter.clone_into(&mut pane.filter.text);
@@ -317,7 +220,7 @@ impl OpenScenario {
     pub(super) fn toggle_list(&mut self) -> bool {
         let Some(list) = VIEWS[self.view].list else { return false };
         (self.focus, self.comparison) = (Focus::Main, None);
-        let pane = &mut self.panes[self.view];
+        let pane = &mut self.panes.views[self.view];
         // An expanded list also counts as open.
         let is_open = matches!(pane.open_targets.last(), Some(Target::Named(name)) if name.split('/').next() == Some(list));
         pane.close_all();
@@ -347,13 +250,13 @@ impl OpenScenario {
 
     /// Whether an exercise's task is shown without the run.
     pub(super) fn shows_task_alone(&self) -> bool {
-        self.focus == Focus::Task && !self.is_run_open
+        self.focus == Focus::Task && !self.reading.is_run_open
     }
 
     /// Whether the scenario has a lesson or notes.
     pub(super) fn has_notes(&self) -> bool {
         self.lesson.is_some()
-            || self.own_notes.is_some()
+            || self.reading.own_notes.is_some()
             || !self.timeline().run().plan().notes.trim().is_empty()
     }
 
@@ -361,7 +264,7 @@ impl OpenScenario {
     pub(super) fn has_open_detail(&self) -> bool {
         match self.focus {
             Focus::Main => {
-                let pane = &self.panes[self.view];
+                let pane = &self.panes.views[self.view];
                 self.comparison.is_some()
                     || !pane.open_targets.is_empty()
                     || !pane.filter.is_empty()
@@ -390,8 +293,8 @@ impl OpenScenario {
         if self.explained.is_none() && self.focus == Focus::Why {
             self.focus = Focus::Main;
         }
-        self.causes_pane = PaneNavigation::default();
-        for pane in &mut self.panes {
+        self.panes.causes = PaneNavigation::default();
+        for pane in &mut self.panes.views {
             if pane.open_targets.iter().any(numbered) {
                 let filter = std::mem::take(&mut pane.filter);
                 *pane = PaneNavigation::default();

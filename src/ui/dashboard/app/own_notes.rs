@@ -67,14 +67,14 @@ impl App {
         let layout = NotesLayout::new(&notes, warnings);
         let notes = OwnNotes { notes, layout, resting: None, cached: None, is_seen: false };
         if notes.can_follow() {
-            session.pace = PlaybackSpeed::Facts;
+            session.playback.pace = PlaybackSpeed::Facts;
         }
-        session.own_notes = Some(notes);
+        session.reading.own_notes = Some(notes);
         session.lesson = None;
         // An empty ID matches no chapter, so switching the language does not reload one.
-        session.lesson_source.0 = Some(String::new());
-        session.shows_notes = true;
-        session.hides_future = false;
+        session.reading.lesson_source.0 = Some(String::new());
+        session.reading.shows_notes = true;
+        session.spoilers.hides_future = false;
         self.ui.focus_unseen_own_notes();
     }
 }
@@ -85,7 +85,7 @@ impl UiState {
     pub(super) fn focus_unseen_own_notes(&mut self) {
         let is_narrow = self.is_screen_narrow();
         let Some(session) = &mut self.session else { return };
-        if let Some(notes) = session.own_notes.as_ref().filter(|notes| !notes.is_seen) {
+        if let Some(notes) = session.reading.own_notes.as_ref().filter(|notes| !notes.is_seen) {
             let shows_picture = is_narrow && notes.can_follow();
             session.focus = if shows_picture { Focus::Main } else { Focus::Lesson };
         }
@@ -94,7 +94,7 @@ impl UiState {
     /// Moves the notes to the passage for the cursor's time, and returns their page.
     pub(super) fn own_notes_page(&mut self) -> Option<Arc<Page>> {
         let session = self.session.as_deref_mut()?;
-        let state = session.own_notes.as_mut()?;
+        let state = session.reading.own_notes.as_mut()?;
         let turns = state.notes.turns(session.live.timeline().run());
         let marked = turns.last().and_then(|turn| {
             let lines = turn.passage?.lines.clone();
@@ -104,7 +104,7 @@ impl UiState {
         let last_shown = last_shown.map(|passage| state.layout.selection_of(passage.lines.start));
 
         // Without a passage on the current fact, the notes stay where the user or an earlier fact left them.
-        let pane = &mut session.lesson_pane;
+        let pane = &mut session.panes.lesson;
         if let Some(marked) = &marked {
             state.resting = None;
             pane.followed = Some(LineSelection::On(Target::Moment(marked.at)));
@@ -117,8 +117,12 @@ impl UiState {
             marked.as_ref().map(|marked| state.layout.section_of(marked.lines.start));
         let section = section.or(marked_section).unwrap_or(0);
 
-        let view =
-            NotesView { section, marked, lang: self.display.lang, is_playing: session.playing };
+        let view = NotesView {
+            section,
+            marked,
+            lang: self.display.lang,
+            is_playing: session.playback.playing,
+        };
         if state.cached.as_ref().is_none_or(|(cached, _)| *cached != view) {
             let page = Arc::new(state.layout.page(&state.notes, &view));
             state.cached = Some((view, page));
@@ -130,7 +134,8 @@ impl UiState {
 impl OpenScenario {
     /// The title and the start of the marked passage, in two rows of a screen with this many columns.
     pub(super) fn own_notes_caption(&self, columns: u16) -> Option<String> {
-        let passage = self.own_notes.as_ref()?.notes.turns(self.timeline().run()).last()?.passage?;
+        let passage =
+            self.reading.own_notes.as_ref()?.notes.turns(self.timeline().run()).last()?.passage?;
         let colon = if passage.title.ends_with(['?', '!', '.']) { "" } else { ":" };
         let caption = format!("{}{colon} {}", passage.title, passage.opening.trim_end_matches(':'));
 
@@ -153,8 +158,8 @@ impl OpenScenario {
     fn known_turns(&self) -> Vec<NoteTurn<'_>> {
         let (cursor, known) = (self.timeline().run(), self.timeline().known());
         let run = if cursor.now() > known.now() { cursor } else { known };
-        match &self.own_notes {
-            Some(state) if self.shows_notes => state.notes.turns(run),
+        match &self.reading.own_notes {
+            Some(state) if self.reading.shows_notes => state.notes.turns(run),
             Some(_) | None => Vec::new(),
         }
     }
@@ -162,7 +167,7 @@ impl OpenScenario {
     /// The first time after `after`, and up to `to`, at which a new passage pauses playback. At a constant speed,
     /// playback does not pause.
     pub(super) fn next_pause_of_own_notes(&self, after: SimTime, to: SimTime) -> Option<SimTime> {
-        if self.pace != PlaybackSpeed::Facts || self.is_served {
+        if self.playback.pace != PlaybackSpeed::Facts || self.usage.is_served {
             return None;
         }
         let turns = self.known_turns();
@@ -175,7 +180,7 @@ impl OpenScenario {
 
     /// After a step to the next or previous event, returns to the nearest passage that the step has passed over.
     pub(super) fn return_to_skipped_passage(&mut self) {
-        let Some(origin) = self.step_origin.take() else { return };
+        let Some(origin) = self.seeking.step_origin.take() else { return };
         let now = self.now();
         let turns = self.known_turns();
         let mut times = turns.iter().filter(|turn| turn.passage.is_some()).map(|turn| turn.at);

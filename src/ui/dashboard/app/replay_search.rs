@@ -164,13 +164,15 @@ impl OpenScenario {
     /// learner has to find the cause.
     fn replayable_position(&self) -> Option<Position> {
         let timeline = self.timeline();
-        (!self.playing && self.seek.is_none() && !self.hides_answers()).then(|| Position {
-            branch: self.live.current_number(),
-            at: self.now(),
-            digest: timeline.run().sim().digest(),
-            action_count: timeline.actions().len(),
-            end: timeline.end(),
-        })
+        (!self.playback.playing && self.seeking.pending.is_none() && !self.hides_answers()).then(
+            || Position {
+                branch: self.live.current_number(),
+                at: self.now(),
+                digest: timeline.run().sim().digest(),
+                action_count: timeline.actions().len(),
+                end: timeline.end(),
+            },
+        )
     }
 
     fn current_search(&self) -> Option<&ReplaySearch> {
@@ -244,7 +246,7 @@ impl App {
         let is_visible = |focus| panels.iter().any(|panel| panel.focus == focus);
         let is_for_verdict =
             session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict();
-        let subject = if session.hides_future {
+        let subject = if session.spoilers.hides_future {
             // Hide the remedies, because their measured effects would reveal how the run ends.
             None
         } else if is_for_verdict {

@@ -117,7 +117,7 @@ impl OpenScenario {
     pub(super) fn show_scene_view(&mut self, name: Option<&str>) {
         let (view, page) = resolve_view(self.timeline().run().plan(), name);
         self.view = view;
-        page.into_iter().for_each(|page| self.panes[view].open_detail_page(page));
+        page.into_iter().for_each(|page| self.panes.views[view].open_detail_page(page));
     }
 
     /// Removes the scenario's steps after `at`. The map infers its layer from the whole script, so that layer is
@@ -128,9 +128,9 @@ impl OpenScenario {
         };
         let layer = layer_of(self);
         self.end_script_at(at);
-        let is_inferred = self.view == 0 && self.panes[0].open_targets.is_empty();
+        let is_inferred = self.view == 0 && self.panes.views[0].open_targets.is_empty();
         if is_inferred && layer != layer_of(self) {
-            self.panes[0].open_detail_page(layer.selection_target());
+            self.panes.views[0].open_detail_page(layer.selection_target());
         }
     }
 
@@ -262,7 +262,7 @@ impl OpenScenario {
     pub(super) fn open_view_of_notes(&mut self) {
         let plan = self.timeline().run().plan();
         let is_default =
-            self.view == default_view(plan) && self.panes[self.view].open_targets.is_empty();
+            self.view == default_view(plan) && self.panes.views[self.view].open_targets.is_empty();
         if let Some(marks) = self.current_scene_of_notes()
             && is_default
             && !is_shown(self.timeline().run(), None, &marks.shows)
@@ -272,21 +272,21 @@ impl OpenScenario {
             let part = view.and_then(|view| RaftPart::find(view.strip_prefix("raft:")?));
             self.show_scene_view(if part.is_some() { Some("raft") } else { view });
             self.scenes.opened =
-                Some((self.view, self.panes[self.view].open_targets.last().cloned()));
+                Some((self.view, self.panes.views[self.view].open_targets.last().cloned()));
         }
     }
 
     /// Whether the view that the notes opened is still open. If so, the notes are shown beside that view,
     /// even if the view is a table.
     pub(super) fn has_view_of_notes(&self) -> bool {
-        let current = (self.view, self.panes[self.view].open_targets.last().cloned());
+        let current = (self.view, self.panes.views[self.view].open_targets.last().cloned());
         self.scenes.opened == Some(current)
     }
 
     /// Returns to the default view, unless the user has left the one that the notes opened.
     pub(super) fn close_view_of_notes(&mut self) {
         if self.has_view_of_notes() {
-            self.panes[self.view].close_all();
+            self.panes.views[self.view].close_all();
             self.show_scene_view(None);
         }
         self.scenes.opened = None;

@@ -55,20 +55,20 @@ impl UiState {
     }
 
     pub(super) fn is_playing(&self) -> bool {
-        self.session.as_ref().is_some_and(|session| session.playing)
+        self.session.as_ref().is_some_and(|session| session.playback.playing)
     }
 
     /// Warns once about unsaved changes or an unfinished background job. Returns true if it showed the warning.
     pub(super) fn warn_if_unsaved(&mut self) -> bool {
         let unsaved = |session: &&mut Box<OpenScenario>| {
             session.is_changed()
-                && (!session.saved || session.has_background_write)
-                && !session.warned
+                && (!session.closing.saved || session.closing.has_background_write)
+                && !session.closing.warned
         };
         let Some(session) = self.session.as_mut().filter(unsaved) else { return false };
-        session.warned = true;
+        session.closing.warned = true;
         let warning =
-            if session.saved { DashboardText::JobRunning } else { DashboardText::Unsaved };
+            if session.closing.saved { DashboardText::JobRunning } else { DashboardText::Unsaved };
         self.notify(Role::Warning, self.words().text(warning));
         true
     }

@@ -54,7 +54,7 @@ impl Exercises {
         if let Some((seed, lines)) = &seeds.broken {
             if let Some(session) = &mut ui.session {
                 let failed = lines.iter().position(|line| !line.held).map(TaskItem::Seed);
-                session.task_pane.selected = failed.map(|item| LineSelection::On(item.target()));
+                session.panes.task.selected = failed.map(|item| LineSelection::On(item.target()));
             }
             let record = self.progress.exercises.get(&exercise_session.exercise.id);
             exercise_session.revision =
@@ -70,7 +70,7 @@ impl Exercises {
             let next = next_exercise(&id, &self.progress, self.lesson_chapter);
             let next = next.map(|next| LineSelection::On(TaskItem::Exercise(next).target()));
             if let Some(session) = &mut ui.session {
-                session.task_pane.selected = next;
+                session.panes.task.selected = next;
             }
             ui.effects.push(HostEffect::Progress(id));
             ui.notify(Role::Good, ui.words().text(ExercisePanelText::SolvedNow));

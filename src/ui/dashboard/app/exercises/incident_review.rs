@@ -63,7 +63,7 @@ impl App {
 
 impl Exercises {
     pub(super) fn is_review_selected(&self, ui: &UiState) -> bool {
-        let selected = ui.session.as_ref().and_then(|session| session.task_pane.selected.as_ref());
+        let selected = ui.session.as_ref().and_then(|session| session.panes.task.selected.as_ref());
         self.is_task_focused(ui)
             && matches!(
                 selected.and_then(|line| TaskItem::of(line.target()?)),

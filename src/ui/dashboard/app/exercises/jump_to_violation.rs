@@ -33,7 +33,7 @@ impl Exercises {
     pub(super) fn selected_check(&self, ui: &UiState) -> Option<(u64, CheckResult)> {
         // Use only a line that the user selected explicitly, and ignore the default selection of the first
         // line.
-        let pane = ui.session.as_ref().map(|session| &session.task_pane);
+        let pane = ui.session.as_ref().map(|session| &session.panes.task);
         let pane = pane.or_else(|| {
             self.exercise_session.as_ref().map(|exercise_session| &exercise_session.pane)
         });
@@ -122,9 +122,11 @@ impl Exercises {
             // Select the check's object, so that `w` explains it.
             let object = line.object.as_deref().and_then(parse_object_name);
             let view = session.view;
-            if let (Some((kind, key)), true) = (object, session.panes[view].open_targets.is_empty())
+            if let (Some((kind, key)), true) =
+                (object, session.panes.views[view].open_targets.is_empty())
             {
-                session.panes[view].selected = Some(LineSelection::On(Target::Object(kind, key)));
+                session.panes.views[view].selected =
+                    Some(LineSelection::On(Target::Object(kind, key)));
             }
         }
         let detail = if line.sides.is_some() || line.held {
@@ -153,7 +155,7 @@ impl Exercises {
         let object = explained.map(|(kind, key)| Target::Object(kind, key));
         if let Some(target) = object.or(line.fact.map(Target::Fact)) {
             session.explained = Some(target);
-            session.causes_pane = PaneNavigation::default();
+            session.panes.causes = PaneNavigation::default();
             session.focus = Focus::Why;
         }
     }

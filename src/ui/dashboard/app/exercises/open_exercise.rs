@@ -221,7 +221,7 @@ impl Exercises {
     /// Scrolls the task to the error in the learner's file, which is the last block before the hints.
     fn select_file_error(&mut self, ui: &mut UiState) {
         let block = self.task_page(ui).blocks.len().saturating_sub(3);
-        let session_pane = ui.session.as_mut().map(|session| &mut session.task_pane);
+        let session_pane = ui.session.as_mut().map(|session| &mut session.panes.task);
         if let Some(pane) = session_pane.or(self.task_pane_mut()) {
             pane.selected = Some(LineSelection::Line(block, 0));
         }
@@ -324,7 +324,8 @@ impl Exercises {
             return;
         }
         let Some(exercise_session) = &self.exercise_session else { return };
-        let pane = ui.session.as_ref().map_or(&exercise_session.pane, |session| &session.task_pane);
+        let pane =
+            ui.session.as_ref().map_or(&exercise_session.pane, |session| &session.panes.task);
         let selected = pane.selected.as_ref().and_then(|stop| TaskItem::of(stop.target()?));
         if let Some(TaskItem::Exercise(id)) = selected {
             if exercise_session.is_in_lesson {

@@ -238,7 +238,7 @@ impl Exercises {
             };
             session.live.release_originals();
             session.timeline_mut().seek(clock);
-            (session.focus, session.is_unsolved) = (Focus::Task, true);
+            (session.focus, session.spoilers.is_unsolved) = (Focus::Task, true);
             ui.session = Some(Box::new(session));
             ui.open_count += 1;
             kubectl.reset();
@@ -267,7 +267,7 @@ impl Exercises {
             print_failed_check(ui, kubectl, &verdict);
         }
         if let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session) {
-            session.task_pane = exercise_session.pane.clone();
+            session.panes.task = exercise_session.pane.clone();
         }
     }
 
@@ -366,16 +366,17 @@ impl Exercises {
         }
         // As with a run that is served to API clients, an incident is not simulated in advance, and its end
         // time is extended as needed.
-        (session.is_served, session.saved) = (true, true);
-        session.is_unsolved &= self.progress.revealed_cause(&exercise_session.exercise).is_none();
+        (session.usage.is_served, session.closing.saved) = (true, true);
+        session.spoilers.is_unsolved &=
+            self.progress.revealed_cause(&exercise_session.exercise).is_none();
         session.extend_run();
         if are_views_locked {
             session.focus = Focus::Task;
         }
         let journal = &mut exercise_session.journal;
-        if is_used || session.playing && session.now() > journal.typed_at + IDLE_TIMEOUT {
+        if is_used || session.playback.playing && session.now() > journal.typed_at + IDLE_TIMEOUT {
             journal.typed_at = session.now();
-            session.playing &= is_used;
+            session.playback.playing &= is_used;
         }
         let started = journal.running_since.take().unwrap_or(session.now());
         journal.running_since = kubectl.has_running_command().then_some(started);

@@ -140,11 +140,11 @@ impl Exercises {
         }
         let start = playback_start(session, &exercise_session.exercise);
         session.timeline_mut().seek(start);
-        session.pace = PlaybackSpeed::Hundredths(
+        session.playback.pace = PlaybackSpeed::Hundredths(
             (session.timeline().end().as_secs() * 100 / PLAYBACK_SECONDS).max(100),
         );
         session.play();
-        session.is_run_open = true;
+        session.reading.is_run_open = true;
         ui.focus_run_if_narrow();
         true
     }

@@ -76,7 +76,7 @@ impl App {
         if session.live.replace_branches(branches, selection.current) {
             session.stop();
             session.clear_branch_specific_targets();
-            session.saved = true;
+            session.closing.saved = true;
             self.kubectl.follow_opened_run(&self.ui);
         }
         Ok(())

@@ -55,7 +55,7 @@ impl App {
     /// The playback speed as a localized label.
     pub fn speed_label(&self) -> Option<String> {
         let (lang, hundredths) =
-            (self.ui.display.lang, self.ui.session.as_ref()?.pace.hundredths_per_second());
+            (self.ui.display.lang, self.ui.session.as_ref()?.playback.pace.hundredths_per_second());
         let facts = || DashboardText::PaceFacts.text(lang).to_owned();
         Some(hundredths.map_or_else(facts, |hundredths| format_speed(hundredths, lang)))
     }
@@ -161,7 +161,7 @@ impl App {
     /// Limits how many steps are simulated ahead. The user can still seek beyond the limit.
     pub fn limit_lookahead(&mut self, steps: Option<u64>) {
         if let Some(session) = &mut self.ui.session {
-            session.max_lookahead_step = steps;
+            session.playback.max_lookahead_step = steps;
         }
     }
 }

@@ -40,12 +40,12 @@ impl App {
 
     /// The user's own notes, if they are shown beside the run.
     pub fn own_notes(&self) -> Option<&PlainNotes> {
-        Some(self.ui.session.as_ref()?.own_notes.as_ref()?.notes())
+        Some(self.ui.session.as_ref()?.reading.own_notes.as_ref()?.notes())
     }
 
     /// The chapter that the user asked for, after the index of its latest passage about the run.
     pub fn chapter_passage(&self) -> Option<(usize, &Chapter)> {
-        let session = self.ui.session.as_deref().filter(|session| session.is_reading)?;
+        let session = self.ui.session.as_deref().filter(|session| session.reading.is_reading)?;
         let index =
             session.with_lesson_reader(self.words(), |reading| reading.latest_passage())??;
         Some((index, session.lesson.as_ref()?))

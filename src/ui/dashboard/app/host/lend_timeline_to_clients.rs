@@ -29,7 +29,7 @@ impl UiState {
     /// Returns the current timeline position. Returns `None` during a seek, because clients must not see
     /// intermediate states.
     pub(in crate::app) fn client_position(&self) -> Option<ClientPosition> {
-        let session = self.session.as_ref().filter(|session| session.seek.is_none())?;
+        let session = self.session.as_ref().filter(|session| session.seeking.pending.is_none())?;
         let moment = session.timeline().cursor();
         Some(ClientPosition {
             opened: self.open_count,
@@ -62,10 +62,10 @@ impl OpenScenario {
             self.live.name_branch(name);
             self.clear_branch_specific_targets();
         }
-        self.saved &= outcome == WriteOutcome::Unchanged;
+        self.closing.saved &= outcome == WriteOutcome::Unchanged;
         if self.timeline().cursor() != before {
             // The animation would move the cursor back to before the write.
-            self.fast_forward = None;
+            self.playback.fast_forward = None;
         }
         outcome
     }

@@ -31,7 +31,7 @@ impl UiState {
 
     pub(in crate::app) fn set_speed(&mut self, factor: u32) {
         if let Some(session) = &mut self.session {
-            (session.pace, session.fast_forward, session.pending_time) =
+            (session.playback.pace, session.playback.fast_forward, session.playback.pending_time) =
                 (PlaybackSpeed::from_multiplier(factor), None, Span::ZERO);
         }
     }
@@ -64,7 +64,7 @@ impl App {
     pub fn on_server_stopped(&mut self) {
         self.ui.server = None;
         if let Some(session) = &mut self.ui.session {
-            session.is_served = false;
+            session.usage.is_served = false;
         }
         self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.display.lang));
     }
@@ -82,7 +82,7 @@ impl App {
         let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
         let name = KubectlPromptText::ClientsBranch.text(self.ui.display.lang);
         let Some(session) = &mut self.ui.session else { return false };
-        session.is_served = true;
+        session.usage.is_served = true;
         let extension = session.extend_by_batch(session.first_batch_size(), name);
         if extension == ExtensionProgress::Pending {
             // Clients wait, because the current run has no time left for their writes.
@@ -103,8 +103,11 @@ impl App {
 
     /// The playback speed as a multiple of real time, at least 1.
     pub fn speed(&self) -> u32 {
-        let hundredths =
-            self.ui.session.as_ref().and_then(|session| session.pace.hundredths_per_second());
+        let hundredths = self
+            .ui
+            .session
+            .as_ref()
+            .and_then(|session| session.playback.pace.hundredths_per_second());
         u32::try_from(hundredths.unwrap_or(0) / 100).unwrap_or(u32::MAX).max(1)
     }
 

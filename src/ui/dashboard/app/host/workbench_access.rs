@@ -93,7 +93,7 @@ impl App {
                 && run.plan().steps.len() == opened.plan.steps.len()
                 && has_current_manifest(session.live.first_branch().source())
                     == has_current_manifest(opened.text.as_deref());
-            session.is_scratch && is_same && !session.is_changed()
+            session.usage.is_scratch && is_same && !session.is_changed()
         });
         // The caller seeks to its scene. Open at time zero, because seeking back from a later time would
         // simulate the start twice.
@@ -101,7 +101,7 @@ impl App {
         self.kubectl.reset();
         if let Some(session) = &mut self.ui.session {
             session.enter_reading_mode();
-            session.is_scratch = true;
+            session.usage.is_scratch = true;
             session.live.release_originals();
             if let Some(mut previous) = previous.filter(|old| old.timeline().end() == until) {
                 std::mem::swap(session.timeline_mut(), previous.timeline_mut());
@@ -133,7 +133,7 @@ impl App {
     pub fn advance_to(&mut self, to: SimTime) {
         let Some(session) = &mut self.ui.session else { return };
         let (mut to, steps) = (to.min(session.timeline().end()), session.batch_size());
-        if session.has_background_write && last_job_turn(to) > session.now() {
+        if session.closing.has_background_write && last_job_turn(to) > session.now() {
             to = last_job_turn(to);
         }
         session.timeline_mut().go_on(SeekTarget::Time(to), steps);
@@ -199,8 +199,8 @@ impl App {
         let _ = session.live.restart(plan, source);
         session.stop();
         // Clear `is_scratch`, so that no other scene reuses this modified run.
-        session.is_scratch = false;
-        session.max_lookahead_step = Some(0);
+        session.usage.is_scratch = false;
+        session.playback.max_lookahead_step = Some(0);
     }
 
     /// Whether the open exercise is an incident, in which the cluster can be changed only through kubectl.
@@ -231,7 +231,7 @@ impl App {
         self.ui.fork_with_setting(name, value)?;
         self.ui.notice = None;
         if let Some(session) = &mut self.ui.session {
-            session.is_scratch = false;
+            session.usage.is_scratch = false;
         }
         Ok(())
     }

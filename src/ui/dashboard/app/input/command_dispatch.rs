@@ -146,7 +146,7 @@ impl App {
         if let Some(session) = &mut self.ui.session
             && command != Command::Kubectl
         {
-            session.is_run_open = session.focus != Focus::Task || !is_closed;
+            session.reading.is_run_open = session.focus != Focus::Task || !is_closed;
         }
     }
 

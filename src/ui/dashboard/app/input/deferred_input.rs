@@ -27,8 +27,8 @@ impl App {
     /// The queue, if input has to wait.
     pub(in crate::app) fn deferred_input(&mut self) -> Option<&mut VecDeque<DeferredInput>> {
         let session = self.ui.session.as_mut()?;
-        let must_wait = session.is_extending() || !session.deferred_input.is_empty();
-        must_wait.then_some(&mut session.deferred_input)
+        let must_wait = session.is_extending() || !session.seeking.deferred_input.is_empty();
+        must_wait.then_some(&mut session.seeking.deferred_input)
     }
 
     /// Returns whether the key has to wait. Ctrl-C does not, and cancels all that waits.
@@ -63,8 +63,8 @@ impl App {
     /// Performs an action that waits for an extension, so that a host that is about to quit saves it.
     pub fn finish_deferred_action(&mut self) {
         let Some(session) = &mut self.ui.session else { return };
-        session.deferred_input.retain(|input| matches!(input, DeferredInput::Action(..)));
-        if session.deferred_input.is_empty() {
+        session.seeking.deferred_input.retain(|input| matches!(input, DeferredInput::Action(..)));
+        if session.seeking.deferred_input.is_empty() {
             return;
         }
         session.stop();
@@ -76,10 +76,10 @@ impl App {
     pub(in crate::app) fn handle_deferred_input(&mut self) -> bool {
         let session = self.ui.session.as_mut().filter(|session| !session.is_extending());
         let Some(session) = session else { return false };
-        let Some(input) = session.deferred_input.pop_front() else { return false };
+        let Some(input) = session.seeking.deferred_input.pop_front() else { return false };
 
         // With the rest in the queue, this input would be deferred again.
-        let mut rest = std::mem::take(&mut session.deferred_input);
+        let mut rest = std::mem::take(&mut session.seeking.deferred_input);
         match input {
             DeferredInput::Action(action, at) if at == session.now() => {
                 if let Err(error) = self.apply_user_action(*action) {
@@ -96,7 +96,7 @@ impl App {
             DeferredInput::Paste(text) => self.paste(&text),
         }
         if let Some(session) = &mut self.ui.session {
-            session.deferred_input.append(&mut rest);
+            session.seeking.deferred_input.append(&mut rest);
         }
         true
     }

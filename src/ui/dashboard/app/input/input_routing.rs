@@ -100,8 +100,8 @@ impl App {
         };
         let closes = [Some(Command::Out), Some(Command::Lessons), Some(Command::In)];
         if let Some(session) = self.ui.session.as_mut().filter(|_| !closes.contains(&command)) {
-            session.leaving = false;
-            session.warned = false;
+            session.closing.leaving = false;
+            session.closing.warned = false;
         }
         match command {
             Some(Command::Out) if self.is_in_notes() => _ = self.ui.home.try_close_top_page(),

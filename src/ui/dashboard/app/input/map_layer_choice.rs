@@ -17,8 +17,8 @@ impl UiState {
         let mut pages = GROUP_PAGES.into_iter().cycle().skip_while(|(group, _)| *group != current);
         let (Some((_, name)), Some(session)) = (pages.nth(1), &mut self.session) else { return };
         (session.focus, session.comparison) = (Focus::Main, None);
-        session.panes[session.view].close_all();
-        session.panes[session.view].open_detail_page(Target::Named(name.to_owned()));
+        session.panes.views[session.view].close_all();
+        session.panes.views[session.view].open_detail_page(Target::Named(name.to_owned()));
     }
 
     /// Opens the next layer like a detail page, so closing it restores automatic layer selection.
@@ -33,7 +33,7 @@ impl UiState {
             let group = cx.inside.and_then(group_of_page).unwrap_or(Election::shown(cx.seen).group);
             return self.open_election_after(group);
         }
-        let opened = &session.panes[0].open_targets;
+        let opened = &session.panes.views[0].open_targets;
         let selected =
             LayerKind::ALL.into_iter().find(|topic| opened.contains(&topic.selection_target()));
         cx.inside = None;
@@ -49,8 +49,8 @@ impl UiState {
             session.show_view(0);
         }
         (session.focus, session.comparison) = (Focus::Main, None);
-        session.panes[0].close_all();
-        session.panes[0].open_detail_page(next.selection_target());
+        session.panes.views[0].close_all();
+        session.panes.views[0].open_detail_page(next.selection_target());
         self.notify(
             Role::Accent,
             LayerLabel::Chosen.fill(lang, &[("name", next.label().text(lang))]),

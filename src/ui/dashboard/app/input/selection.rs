@@ -211,7 +211,7 @@ impl App {
                 None => self.open_passage(&name),
             },
             (Focus::Why, target) if target == whole_chain() => {
-                session.causes_pane = PaneNavigation::for_causes(true);
+                session.panes.causes = PaneNavigation::for_causes(true);
             }
             (Focus::Why, Target::Fact(id)) => session.go_to_fact(id),
             (Focus::Main, target) if session.comparison.is_some() => {
@@ -219,12 +219,12 @@ impl App {
                 session.focused_pane_mut().open_detail_page(target);
             }
             (Focus::Main, target) => {
-                session.panes[session.view].open_detail_page(target);
+                session.panes.views[session.view].open_detail_page(target);
             }
             (Focus::Lesson | Focus::Why | Focus::Task, target) => {
                 session.focus = Focus::Main;
                 session.comparison = None;
-                session.panes[session.view].open_detail_page(target);
+                session.panes.views[session.view].open_detail_page(target);
             }
         }
     }
@@ -247,8 +247,8 @@ impl App {
         }
         let lang = self.ui.display.lang;
         match &mut self.ui.session {
-            Some(session) if !session.leaving => {
-                session.leaving = true;
+            Some(session) if !session.closing.leaving => {
+                session.closing.leaving = true;
                 self.tell(Role::Unknown, DashboardText::LeaveHow.text(lang));
             }
             Some(_) | None => self.close_scenario(),
@@ -258,7 +258,7 @@ impl App {
     pub(super) fn navigate_back(&mut self) {
         // In an exercise the key returns to the task, even during playback.
         let is_playing = |session: &OpenScenario| {
-            session.playing
+            session.playback.playing
                 && !session.is_seeking()
                 && session.focus == Focus::Main
                 && !session.has_open_detail()
@@ -273,14 +273,14 @@ impl App {
             return;
         }
         match session.focus {
-            Focus::Why if session.causes_pane.shows_chain => {
-                session.causes_pane = PaneNavigation::for_causes(false);
+            Focus::Why if session.panes.causes.shows_chain => {
+                session.panes.causes = PaneNavigation::for_causes(false);
             }
             Focus::Why => {
                 session.explained = None;
                 session.focus = Focus::Main;
             }
-            Focus::Lesson => (session.focus, session.shows_notes) = (Focus::Main, false),
+            Focus::Lesson => (session.focus, session.reading.shows_notes) = (Focus::Main, false),
             Focus::Task => session.focus = Focus::Main,
             Focus::Main if session.comparison.take().is_some() => {}
             Focus::Main => {
@@ -292,11 +292,11 @@ impl App {
                     pane.filter = TextFilter::default();
                 } else if self.exercises.is_open() {
                     session.focus = Focus::Task;
-                } else if session.leaving {
+                } else if session.closing.leaving {
                     self.close_scenario();
                 } else {
                     // Ask for confirmation, since one extra key press would lose the timeline position.
-                    session.leaving = true;
+                    session.closing.leaving = true;
                     self.tell(Role::Unknown, DashboardText::LeaveHow.text(self.ui.display.lang));
                 }
             }
@@ -321,11 +321,11 @@ impl App {
         match target {
             Some(target) => {
                 session.explained = Some(target);
-                session.causes_pane = PaneNavigation::for_causes(false);
+                session.panes.causes = PaneNavigation::for_causes(false);
                 session.focus = Focus::Why;
             }
             None if session.focus == Focus::Why => {
-                session.causes_pane = PaneNavigation::for_causes(true);
+                session.panes.causes = PaneNavigation::for_causes(true);
             }
             None => self.tell(Role::Unknown, DashboardText::NothingChosen.text(lang)),
         }
@@ -369,7 +369,7 @@ impl App {
         };
         session.focus = Focus::Main;
         session.comparison = None;
-        session.panes[session.view].open_yaml(object);
+        session.panes.views[session.view].open_yaml(object);
     }
 
     /// Describes the current screen and suggests what to try.

@@ -367,14 +367,14 @@ impl KubectlPrompt {
         let lang = ui.display.lang;
         let session = ui.session.as_ref().filter(|_| self.is_open)?;
         let rows = self.output.visible_rows(usize::from(ui.display.size.0), height);
-        let (state, status) = if session.playing || session.seek.is_some() {
+        let (state, status) = if session.playback.playing || session.seeking.pending.is_some() {
             (DashboardText::StatePlays, KubectlPromptText::Waits)
         } else if session.timeline().run().is_over() {
             (DashboardText::StateStands, KubectlPromptText::WaitsAtEnd)
         } else {
             (DashboardText::StateStands, KubectlPromptText::WaitsPaused)
         };
-        let at = if is_in_course && session.playing {
+        let at = if is_in_course && session.playback.playing {
             format_tenths_clock(lang, session.now())
         } else if is_in_course {
             compact_timestamp(lang, floor_to_tenth(session.now()))

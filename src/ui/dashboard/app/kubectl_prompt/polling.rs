@@ -37,14 +37,15 @@ impl KubectlPrompt {
             let session =
                 ui.session.as_mut().filter(|session| session.now() < session.timeline().end());
             let (Status::Sleeping(until), Some(session)) = (self.status(), session) else { break };
-            let (until, was_playing) = (until.min(session.timeline().end()), session.playing);
+            let (until, was_playing) =
+                (until.min(session.timeline().end()), session.playback.playing);
             self.slept += until.since(session.now());
             // As in `prova shell`, a sleep changes a session that was reopened.
             if session.live.saved_clock().is_some() {
                 session.live.note_side_change();
             }
             session.go_to_time(until);
-            (session.playing, has_changed) = (was_playing, true);
+            (session.playback.playing, has_changed) = (was_playing, true);
         }
         if self.status() == Status::Ready && !self.slept.is_zero() {
             self.has_slept = true;
@@ -55,7 +56,7 @@ impl KubectlPrompt {
             );
         }
         if let Some(session) = &mut ui.session {
-            session.has_background_write = self.has_background_write();
+            session.closing.has_background_write = self.has_background_write();
         }
         has_changed || before != std::mem::discriminant(&self.status())
     }
@@ -103,7 +104,7 @@ impl KubectlPrompt {
             return;
         };
         let has_branched = session.live.continues(branch);
-        if has_branched && !(session.is_scratch && session.is_reading) {
+        if has_branched && !(session.usage.is_scratch && session.reading.is_reading) {
             let args = [("number", (session.live.current_number() + 1).to_string())];
             self.print(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
         }
@@ -121,8 +122,11 @@ impl KubectlPrompt {
         let has_written = outcome != WriteOutcome::Unchanged;
         let has_branched = outcome == WriteOutcome::Branched;
         // A job gets a turn after each step of playback, and playing from event to event skips the time between.
-        if has_written && shell.has_background_job() && session.pace == PlaybackSpeed::Facts {
-            session.pace = PlaybackSpeed::default();
+        if has_written
+            && shell.has_background_job()
+            && session.playback.pace == PlaybackSpeed::Facts
+        {
+            session.playback.pace = PlaybackSpeed::default();
         }
         if has_branched
             && let Some(last) = session.timeline().actions().last()
@@ -133,7 +137,7 @@ impl KubectlPrompt {
             session.live.name_branch(&name);
         }
         // A scene of the web workbench has no list of branches. It offers Undo instead.
-        if has_branched && !(session.is_scratch && session.is_reading) {
+        if has_branched && !(session.usage.is_scratch && session.reading.is_reading) {
             let args = [("number", (session.live.current_number() + 1).to_string())];
             self.output
                 .print_line(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));

@@ -165,7 +165,7 @@ impl ChangePlayback {
             return false;
         };
         let (now, lang, columns) = (session.now(), ui.display.lang, ui.display.size.0);
-        session.stop_at = None;
+        session.playback.stop_at = None;
         if let Some(reason) = playback.reason.filter(|_| now == playback.until) {
             kubectl.print_wrapped(Role::Warning, &reason, columns);
         }
@@ -193,7 +193,7 @@ impl ChangePlayback {
         self.reported_until = None;
         self.election_moment.take_if(|(at, _)| *at >= now);
         // A clock that the student or an API client has started keeps running.
-        let may_play = !is_playing && !session.is_served && !session.is_large_cluster();
+        let may_play = !is_playing && !session.usage.is_served && !session.is_large_cluster();
         let baseline = self.baseline.take().filter(|_| may_play && kubectl.has_keyboard_focus(ui));
         let Some(baseline) = baseline else { return has_printed };
         self.playback = self.plan_playback(session, baseline, ui.display.lang);
@@ -337,11 +337,11 @@ impl LessonNavigator {
     /// Lets the dashboard's own clock do the playback. Returns true if the screen changed.
     pub(super) fn play_change(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) -> bool {
         let Some(clock) = &mut self.change_playback else { return false };
-        let is_playing = ui.session.as_ref().is_some_and(|session| session.playing);
+        let is_playing = ui.session.as_ref().is_some_and(|session| session.playback.playing);
         let has_printed = clock.update(ui, kubectl, is_playing);
         let until = clock.until().filter(|_| !is_playing && ui.client_position().is_some());
         if let Some(session) = ui.session.as_mut().filter(|_| until.is_some()) {
-            (session.stop_at, session.pace) = (until, PlaybackSpeed::default());
+            (session.playback.stop_at, session.playback.pace) = (until, PlaybackSpeed::default());
             session.play();
         }
         has_printed || until.is_some()
@@ -373,8 +373,9 @@ impl App {
             && !self.exercises.is_open()
             && !self.kubectl.has_running_command()
             && self.lessons.guide.as_ref().is_some_and(|guide| !guide.phase.is_seeking());
-        let session = self.ui.session.as_ref().filter(|session| is_idle && !session.playing);
-        if session.is_some_and(|session| session.seek.is_some()) {
+        let session =
+            self.ui.session.as_ref().filter(|session| is_idle && !session.playback.playing);
+        if session.is_some_and(|session| session.seeking.pending.is_some()) {
             self.ui.stop_playback();
         }
     }

@@ -43,7 +43,7 @@ pub(super) struct FigureResult {
 impl FigureResult {
     /// Rebuilds the result if the run has changed. Returns whether it did.
     pub(super) fn update(&mut self, session: &OpenScenario, lang: Lang) -> bool {
-        let stop = (!session.playing && !session.is_seeking()).then(|| Stop {
+        let stop = (!session.playback.playing && !session.is_seeking()).then(|| Stop {
             branch: session.live.current_number(),
             at: session.now(),
             action_count: session.timeline().actions().len(),

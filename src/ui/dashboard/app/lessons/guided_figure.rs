@@ -89,7 +89,7 @@ fn press_button(ui: &mut UiState, figure: &FigureStep, digit: u32) -> Result<(),
         }
     }
     (session.focus, session.explained, session.comparison) = (Focus::Main, None, None);
-    session.panes.fill(PaneNavigation::default());
+    session.panes.views.fill(PaneNavigation::default());
     session.show_scene_view(Some(&figure.view));
     session.play_aftermath(figure);
     Ok(())
@@ -112,15 +112,15 @@ impl OpenScenario {
 
     fn play_aftermath(&mut self, figure: &FigureStep) {
         let until = self.now() + fault_toggles::aftermath_span(figure.pace, shows_scaling(figure));
-        self.stop_at = Some(until.min(self.last_figure_time()));
-        self.pace = playback_speed(figure);
+        self.playback.stop_at = Some(until.min(self.last_figure_time()));
+        self.playback.pace = playback_speed(figure);
         self.play();
     }
 
     /// Whether the only open page is the part of the Raft picture that a figure shows.
     pub(in crate::app) fn shows_part_of_figure(&self) -> bool {
-        let [page] = self.panes[self.view].open_targets.as_slice() else { return false };
-        self.is_figure && self.comparison.is_none() && RaftPart::of_page(page).is_some()
+        let [page] = self.panes.views[self.view].open_targets.as_slice() else { return false };
+        self.usage.is_figure && self.comparison.is_none() && RaftPart::of_page(page).is_some()
     }
 }
 
@@ -143,8 +143,8 @@ impl LessonNavigator {
         let Some(session) = &mut cx.ui.session else { return };
         // A figure does not need the unchanged run, so actions modify this branch instead of forking it.
         session.live.release_originals();
-        (session.is_scratch, session.is_figure) = (true, true);
-        session.pace = playback_speed(figure);
+        (session.usage.is_scratch, session.usage.is_figure) = (true, true);
+        session.playback.pace = playback_speed(figure);
         session.show_scene_view(Some(&figure.view));
         session.end_script_keeping_layer(figure.still);
         session.go_to_time(figure.still);
@@ -199,12 +199,13 @@ impl LessonNavigator {
         let lesson = Arc::clone(&guide.lesson);
         let Some(LessonStep::Figure(figure)) = lesson.steps.get(guide.step) else { return false };
         let previous = std::mem::replace(&mut guide.figure_result.updated_at, session.now());
-        if !session.playing {
-            session.stop_at = Some(session.last_figure_time());
+        if !session.playback.playing {
+            session.playback.stop_at = Some(session.last_figure_time());
         } else if shows_scaling(figure)
             && let Some(at) = fault_toggles::scaling_stop(session.timeline().run(), previous)
         {
-            session.stop_at = Some(session.stop_at.map_or(at, |planned| planned.min(at)));
+            session.playback.stop_at =
+                Some(session.playback.stop_at.map_or(at, |planned| planned.min(at)));
         }
         let had_result = !guide.figure_result.is_empty();
         if !guide.figure_result.update(session, ui.display.lang) {

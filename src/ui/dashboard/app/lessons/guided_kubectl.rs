@@ -82,7 +82,7 @@ impl LessonNavigator {
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return };
         // This is a scratch run, so writes don't need a new branch.
         session.live.release_originals();
-        session.is_scratch = true;
+        session.usage.is_scratch = true;
         session.show_scene_view(commands.marks.view.as_deref());
         guide.phase = WatchPhase::Finding { plays: false };
         let names = guide.lesson.manifests.iter().map(|(name, _)| name.as_str());
@@ -200,7 +200,7 @@ impl LessonNavigator {
             play_at_speed(ui, WAITING_SPEED);
         } else if let Some(session) = ui.session.as_mut().filter(|_| has_changed) {
             session.stop();
-            session.stop_at = None;
+            session.playback.stop_at = None;
         }
         is_over && self.print_next_commentary(ui, kubectl) || has_changed || differs
     }
@@ -224,8 +224,8 @@ fn play_at_speed(ui: &mut UiState, speed: u32) {
         ui.session.as_mut().filter(|session| session.now() < session.timeline().end())
     {
         // A clock with a fixed stop does not pause on the result of an election.
-        session.stop_at = Some(session.timeline().end());
-        session.pace = PlaybackSpeed::from_multiplier(speed);
+        session.playback.stop_at = Some(session.timeline().end());
+        session.playback.pace = PlaybackSpeed::from_multiplier(speed);
         session.play();
     }
 }

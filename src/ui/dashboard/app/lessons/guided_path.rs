@@ -189,7 +189,7 @@ impl LessonNavigator {
         {
             session.stop();
             guide.cached_session =
-                (session.live.branch_count() == 1 && !session.is_served).then_some(session);
+                (session.live.branch_count() == 1 && !session.usage.is_served).then_some(session);
         }
         cx.exercises.close_exercise();
         cx.ui.overlay = None;

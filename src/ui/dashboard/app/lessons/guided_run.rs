@@ -87,7 +87,8 @@ impl OpenScenario {
         };
         let segments = u64::try_from(ends.len() + 1).unwrap_or(1);
         let millis = preferred.min(MAX_PLAYBACK_MILLIS / segments).max(1);
-        self.pace = PlaybackSpeed::Hundredths((length.as_nanos() / 10_000 / millis).max(1));
+        self.playback.pace =
+            PlaybackSpeed::Hundredths((length.as_nanos() / 10_000 / millis).max(1));
         segment_end
     }
 }
@@ -112,7 +113,8 @@ impl LessonNavigator {
         match (built, &mut self.guide) {
             (Ok(mut session), _) => {
                 session.scenes.seed = seed;
-                ui.session = Some(Box::new(OpenScenario { hides_future: true, ..session }))
+                session.spoilers.hides_future = true;
+                ui.session = Some(Box::new(session));
             }
             (Err(error), Some(guide)) => {
                 let first = error.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
@@ -135,7 +137,7 @@ impl LessonNavigator {
         match &mut ui.session {
             Some(session) => {
                 (session.focus, session.explained, session.comparison) = (Focus::Main, None, None);
-                session.panes.iter_mut().for_each(|pane| *pane = PaneNavigation::default());
+                session.panes.views.iter_mut().for_each(|pane| *pane = PaneNavigation::default());
             }
             None => self.open_step_scenario(ui, &watch.scenario, Span::ZERO),
         }
@@ -183,18 +185,20 @@ impl LessonNavigator {
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return false };
         let before = guide.phase;
         guide.phase = match before {
-            WatchPhase::Seeking { .. } | WatchPhase::Playing { .. } if session.seek.is_some() => {
+            WatchPhase::Seeking { .. } | WatchPhase::Playing { .. }
+                if session.seeking.pending.is_some() =>
+            {
                 before
             }
             WatchPhase::Seeking { to, plays: true } if session.now() < to => {
                 let from = session.now();
-                session.stop_at = Some(to);
+                session.playback.stop_at = Some(to);
                 let segment_end = session.set_segment_speed(from, to);
                 session.play();
                 WatchPhase::Playing { from, segment_end, to }
             }
             // Wait for the playback of a Raft election to finish.
-            WatchPhase::Playing { .. } if session.election.is_some() => before,
+            WatchPhase::Playing { .. } if session.playback.election.is_some() => before,
             WatchPhase::Playing { from, segment_end, to } if session.now() < to => {
                 let segment_end = if session.now() < segment_end {
                     segment_end
@@ -205,7 +209,8 @@ impl LessonNavigator {
             }
             WatchPhase::Seeking { .. } | WatchPhase::Playing { .. } => {
                 session.stop();
-                (session.stop_at, session.pace) = (None, PlaybackSpeed::default());
+                (session.playback.stop_at, session.playback.pace) =
+                    (None, PlaybackSpeed::default());
                 WatchPhase::Idle
             }
             WatchPhase::Finding { .. } | WatchPhase::Idle => before,

@@ -390,7 +390,7 @@ impl App {
         session.stop();
         let (at, source) = (session.now(), action.words.clone());
         if !self.exercises.is_open() && session.start_extension(&source) && session.is_extending() {
-            session.deferred_input.push_back(DeferredInput::Action(Box::new(action), at));
+            session.seeking.deferred_input.push_back(DeferredInput::Action(Box::new(action), at));
             return Ok(());
         }
         self.exercises.offer_to_save_action(&mut self.ui, at, &action);

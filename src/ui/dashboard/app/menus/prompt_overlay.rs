@@ -377,7 +377,7 @@ impl UiState {
     pub(in crate::app) fn format_current_time(&self) -> String {
         let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
         // While the clock runs, use a fixed format so that its width does not change.
-        if self.session.as_ref().is_some_and(|session| session.playing) {
+        if self.session.as_ref().is_some_and(|session| session.playback.playing) {
             return number_format::format_timestamp(self.display.lang, now);
         }
         number_format::compact_timestamp(self.display.lang, now)

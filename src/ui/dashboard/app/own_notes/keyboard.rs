@@ -29,14 +29,14 @@ impl App {
         // This brings the cached view up to date with the selection.
         self.ui.own_notes_page();
         let Some(session) = self.ui.session.as_deref_mut() else { return false };
-        let Some(state) = &session.own_notes else { return false };
+        let Some(state) = &session.reading.own_notes else { return false };
         let Some((view, _)) = &state.cached else { return false };
 
         if key == Key::Home {
-            session.lesson_pane.selected = Some(state.layout.top(&state.notes));
+            session.panes.lesson.selected = Some(state.layout.top(&state.notes));
         } else if key == Key::End {
             let last = state.notes.lines().len().checked_sub(1);
-            session.lesson_pane.selected = last.map(|line| state.layout.selection_of(line));
+            session.panes.lesson.selected = last.map(|line| state.layout.selection_of(line));
         } else {
             // The time for paging grows with the square of a page's length, and a page for playback is short.
             let view = NotesView { is_playing: true, ..view.clone() };
@@ -50,7 +50,7 @@ impl App {
 impl UiState {
     pub(in crate::app) fn are_own_notes_focused(&self) -> bool {
         let Some(session) = &self.session else { return false };
-        session.focus == Focus::Lesson && session.own_notes.is_some()
+        session.focus == Focus::Lesson && session.reading.own_notes.is_some()
     }
 
     /// In the focused notes, the commands of the filter search the text. Returns whether the command was handled.
@@ -90,7 +90,9 @@ impl UiState {
         }
         let Some(current) = self.current_notes_line() else { return };
         let Some(session) = self.session.as_deref_mut() else { return };
-        let (Some(state), pane) = (&session.own_notes, &mut session.lesson_pane) else { return };
+        let (Some(state), pane) = (&session.reading.own_notes, &mut session.panes.lesson) else {
+            return;
+        };
         if pane.filter.is_empty() {
             return self.notify(Role::Unknown, self.words().text(OwnNotesText::SearchFirst));
         }
@@ -119,8 +121,8 @@ impl UiState {
     fn current_notes_line(&mut self) -> Option<usize> {
         let page = self.own_notes_page()?;
         let session = self.session.as_deref()?;
-        let state = session.own_notes.as_ref()?;
-        let selection = session.lesson_pane.selection(&page)?;
+        let state = session.reading.own_notes.as_ref()?;
+        let selection = session.panes.lesson.selection(&page)?;
         let marked = state.cached.as_ref().and_then(|(view, _)| view.marked.as_ref());
         state.layout.line_of_selection(&selection).or(marked.map(|marked| marked.lines.start))
     }

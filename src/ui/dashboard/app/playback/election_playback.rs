@@ -36,14 +36,15 @@ impl OpenScenario {
     fn is_picture_visible(&self) -> bool {
         (self.view == 0 || VIEWS[self.view].id == "raft")
             && self.comparison.is_none()
-            && (self.panes[self.view].open_targets.is_empty() || self.shows_part_of_figure())
+            && (self.panes.views[self.view].open_targets.is_empty() || self.shows_part_of_figure())
     }
 
     /// The first time after `after`, and up to `to`, at which playback stops on a finished election. A cluster's
     /// first election counts only in the Raft view. The clock of an incident or of API clients never stops.
     pub(super) fn next_election_result(&self, after: SimTime, to: SimTime) -> Option<SimTime> {
-        let is_steady = self.is_large_cluster() || self.is_served || self.is_unsolved;
-        let has_fixed_stop = self.stop_at.is_some() && !self.is_figure;
+        let is_steady =
+            self.is_large_cluster() || self.usage.is_served || self.spoilers.is_unsolved;
+        let has_fixed_stop = self.playback.stop_at.is_some() && !self.usage.is_figure;
         if is_steady || has_fixed_stop || !self.is_picture_visible() {
             return None;
         }
@@ -67,7 +68,8 @@ impl OpenScenario {
     /// only where the run was not simulated ahead.
     pub(super) fn pause_if_election_ended(&mut self, before: SimTime) {
         if let Some(at) = self.next_election_result(before, self.now()) {
-            (self.playing, self.election, self.seek) = (false, None, None);
+            (self.playback.playing, self.playback.election, self.seeking.pending) =
+                (false, None, None);
             self.timeline_mut().seek(at);
         }
     }
@@ -75,7 +77,7 @@ impl OpenScenario {
     /// Continues an election in which playback has paused, without holding the step that is already shown.
     pub(super) fn resume_election_playback(&mut self) {
         self.start_election_playback(self.now());
-        self.election.iter_mut().for_each(|playback| playback.hold = Span::ZERO);
+        self.playback.election.iter_mut().for_each(|playback| playback.hold = Span::ZERO);
     }
 
     /// Starts to play an election that was undecided at any time since `before`, and rewinds to its start if
@@ -83,8 +85,8 @@ impl OpenScenario {
     pub(super) fn start_election_playback(&mut self, before: SimTime) {
         // A large cluster has no nearby checkpoint to rewind to, and API clients expect a steady clock.
         if self.is_large_cluster()
-            || self.is_served
-            || self.seek.is_some() && self.playing
+            || self.usage.is_served
+            || self.seeking.pending.is_some() && self.playback.playing
             || !self.is_picture_visible()
         {
             return;
@@ -95,17 +97,21 @@ impl OpenScenario {
             || election.can_be_won(self.timeline().run());
         let is_subject = election.is_takeover() || self.view != 0 && election.slots.len() > 1;
         // Do not resume playback if it has paused at a bookmark on the fault that starts the election.
-        let has_paused = !self.playing && start >= self.now();
-        if !is_due || !is_subject || has_paused || self.last_election == Some(election.phase.opened)
+        let has_paused = !self.playback.playing && start >= self.now();
+        if !is_due
+            || !is_subject
+            || has_paused
+            || self.playback.last_election == Some(election.phase.opened)
         {
             return;
         }
-        self.seek = None;
+        self.seeking.pending = None;
         let rewound_from = self.now();
         self.timeline_mut().seek(start);
-        (self.playing, self.fast_forward, self.pending_time) = (true, None, Span::ZERO);
+        (self.playback.playing, self.playback.fast_forward, self.playback.pending_time) =
+            (true, None, Span::ZERO);
         let hold = Election::shown(self.observation()).hold_at(start);
-        self.election =
+        self.playback.election =
             Some(ElectionPlayback { elapsed: Span::ZERO, hold, rewound_to: start, rewound_from });
     }
 
@@ -151,9 +157,9 @@ impl OpenScenario {
         frame: bool,
     ) -> PlaybackUpdate {
         playback.elapsed += elapsed;
-        self.pending_time += elapsed.saturating_sub(playback.hold);
+        self.playback.pending_time += elapsed.saturating_sub(playback.hold);
         playback.hold = playback.hold.saturating_sub(elapsed);
-        self.election = Some(playback);
+        self.playback.election = Some(playback);
         if !frame || !playback.hold.is_zero() {
             return PlaybackUpdate { needs_redraw: frame, ..PlaybackUpdate::default() };
         }
@@ -165,24 +171,25 @@ impl OpenScenario {
         let (opened, can_be_won) =
             (election.phase.opened, election.can_be_won(self.timeline().run()));
         let speed = if election.group == ElectionGroup::Etcd { RAFT_SPEED } else { LEASE_SPEED };
-        let span = std::mem::replace(&mut self.pending_time, Span::ZERO).scaled(speed, 100);
+        let span =
+            std::mem::replace(&mut self.playback.pending_time, Span::ZERO).scaled(speed, 100);
         let is_over =
             has_advanced && !can_be_won && self.next_pause_time(self.now() + NEAR_PAUSE).is_none();
         if playback.elapsed >= PLAYBACK_TIMEOUT {
-            (self.election, self.last_election) = (None, Some(opened));
+            (self.playback.election, self.playback.last_election) = (None, Some(opened));
         } else if is_over || self.now() >= self.timeline().end() || !self.is_picture_visible() {
-            self.election = None;
+            self.playback.election = None;
         } else {
             let to = (self.now() + span).min(self.timeline().end());
             let (before, pause) = (self.now(), self.next_pause_time(to));
             playback.hold = self.advance_to_election_step(pause.unwrap_or(to));
-            self.election = Some(playback);
+            self.playback.election = Some(playback);
             if pause.is_some_and(|pause| self.now() >= pause) {
                 // Setting `stepped` keeps the election on the screen during a pause at a bookmark. It is not
                 // set for a pause at a lesson's scene, because the scene specifies which view to show.
-                self.animation.stepped =
-                    self.stop_at.is_none() && self.current_scene_of_notes().is_none();
-                (self.playing, self.election) = (false, None);
+                self.playback.animation.stepped =
+                    self.playback.stop_at.is_none() && self.current_scene_of_notes().is_none();
+                (self.playback.playing, self.playback.election) = (false, None);
             }
             self.pause_if_election_ended(before);
         }

@@ -107,8 +107,8 @@ impl OpenScenario {
 
     /// Starts a seek and runs its first batch.
     pub(in crate::app) fn start_seek(&mut self, seek: PendingSeek) -> PlaybackUpdate {
-        self.seek_start = self.now();
-        self.seek = Some(seek);
+        self.seeking.start = self.now();
+        self.seeking.pending = Some(seek);
         self.continue_seek(self.first_batch_size())
     }
 
@@ -118,13 +118,13 @@ impl OpenScenario {
 
     /// Runs one more batch.
     pub(super) fn continue_seek(&mut self, steps: u64) -> PlaybackUpdate {
-        while let Some(mut seek) = self.seek.take() {
+        while let Some(mut seek) = self.seeking.pending.take() {
             match self.run_seek_batch(&mut seek, steps) {
                 SeekProgress::Pending => {
-                    self.seek = Some(seek);
+                    self.seeking.pending = Some(seek);
                     break;
                 }
-                SeekProgress::Then(next) => self.seek = Some(next),
+                SeekProgress::Then(next) => self.seeking.pending = Some(next),
                 SeekProgress::Done(update) => {
                     self.on_seek_finished();
                     return PlaybackUpdate { needs_redraw: true, ..update };
@@ -288,13 +288,13 @@ impl OpenScenario {
     /// Moves the compared branch toward the cursor. Returns true once it has caught up.
     pub(in crate::app) fn advance_compared_branch(&mut self, steps: u64) -> bool {
         let Some((number, now)) = self.lagging_branch() else {
-            self.following = None;
+            self.playback.following = None;
             return true;
         };
-        self.following = Some((number, now));
+        self.playback.following = Some((number, now));
         let arrived = self.live.timeline_of_mut(number).go_on(SeekTarget::Time(now), steps);
         if arrived {
-            self.following = None;
+            self.playback.following = None;
         }
         arrived
     }
@@ -305,7 +305,7 @@ impl OpenScenario {
         let timeline = self.live.branch(number)?.timeline();
         // The branch may end earlier than this one, which serving has extended.
         let (at, now) = (timeline.cursor().at, self.now().min(timeline.end()));
-        (at != now || self.following == Some((number, now))).then_some((number, now))
+        (at != now || self.playback.following == Some((number, now))).then_some((number, now))
     }
 }
 
@@ -358,8 +358,9 @@ impl UiState {
 
     /// Cancels a running seed query when another prompt opens.
     pub(in crate::app) fn cancel_seed_query(&mut self) {
-        let is_seed_query =
-            |session: &&mut Box<OpenScenario>| matches!(session.seek, Some(PendingSeek::Seeds(..)));
+        let is_seed_query = |session: &&mut Box<OpenScenario>| {
+            matches!(session.seeking.pending, Some(PendingSeek::Seeds(..)))
+        };
         if self.overlay.is_some() && self.session.as_mut().filter(is_seed_query).is_some() {
             self.stop_playback();
         }
@@ -368,11 +369,12 @@ impl UiState {
     /// Stops playback or seeking. Returns false if neither was active.
     pub(in crate::app) fn stop_playback(&mut self) -> bool {
         let Some(session) = &mut self.session else { return false };
-        let (was_playing, was_seeking) = (session.playing, session.seek.is_some());
-        let in_election = session.election.is_some();
+        let (was_playing, was_seeking) =
+            (session.playback.playing, session.seeking.pending.is_some());
+        let in_election = session.playback.election.is_some();
         session.stop();
         // Keep the election on screen if the user pauses during it.
-        session.animation.stepped = in_election;
+        session.playback.animation.stepped = in_election;
         if was_seeking {
             let (role, text) = self
                 .format_seek_message(&SeekMessage::Key(Role::Warning, DashboardText::StoppedHere));

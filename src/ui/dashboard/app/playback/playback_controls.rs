@@ -73,27 +73,29 @@ impl PlaybackSpeed {
 
 impl OpenScenario {
     pub(in crate::app) fn is_seeking(&self) -> bool {
-        self.seek.is_some()
-            || !self.deferred_input.is_empty()
+        self.seeking.pending.is_some()
+            || !self.seeking.deferred_input.is_empty()
             || self.lagging_branch().is_some()
             || self.unexplored_branch().is_some()
     }
 
     /// Whether the current seek is a search that may find nothing.
     pub(super) fn is_searching(&self) -> bool {
-        matches!(self.seek, Some(PendingSeek::Condition(_) | PendingSeek::Bookmark(_)))
+        matches!(self.seeking.pending, Some(PendingSeek::Condition(_) | PendingSeek::Bookmark(_)))
     }
 
     pub(in crate::app) fn is_busy(&self) -> bool {
-        self.playing || self.is_seeking() || self.should_simulate_ahead()
+        self.playback.playing || self.is_seeking() || self.should_simulate_ahead()
     }
 
     /// Whether to simulate ahead of the cursor. This is disabled while API clients are served, because each
     /// write would discard the result.
     fn should_simulate_ahead(&self) -> bool {
-        let is_wanted = !self.is_large_cluster() && !self.is_served && !self.is_scratch;
-        let is_allowed =
-            self.max_lookahead_step.is_none_or(|max| self.timeline().frontier().step < max);
+        let is_wanted = !self.is_large_cluster() && !self.usage.is_served && !self.usage.is_scratch;
+        let is_allowed = self
+            .playback
+            .max_lookahead_step
+            .is_none_or(|max| self.timeline().frontier().step < max);
         is_wanted && is_allowed && !self.timeline().is_explored()
     }
 
@@ -103,12 +105,12 @@ impl OpenScenario {
 
     /// Whether the last batch was too small to keep up with the playback speed.
     pub(in crate::app) fn is_playback_lagging(&self) -> bool {
-        self.playing && self.behind
+        self.playback.playing && self.playback.behind
     }
 
     /// Advances seeking, playback or lookahead by `elapsed` real time.
     pub(in crate::app) fn tick(&mut self, elapsed: Span) -> PlaybackUpdate {
-        if self.seek.is_some() {
+        if self.seeking.pending.is_some() {
             return self.continue_seek(self.batch_size());
         }
         let needs_redraw = true;
@@ -118,7 +120,7 @@ impl OpenScenario {
         } else if let Some(number) = self.unexplored_branch() {
             let steps = self.batch_size();
             self.live.timeline_of_mut(number).explore(steps);
-        } else if self.playing {
+        } else if self.playback.playing {
             return self.advance_playback(elapsed);
         } else if self.should_simulate_ahead() {
             let steps = self.batch_size();
@@ -130,14 +132,14 @@ impl OpenScenario {
     }
 
     fn advance_playback(&mut self, elapsed: Span) -> PlaybackUpdate {
-        let moved = self.animation.advance_and_check_redraw(elapsed);
-        if let Some(election) = self.election {
+        let moved = self.playback.animation.advance_and_check_redraw(elapsed);
+        if let Some(election) = self.playback.election {
             return self.advance_election_playback(election, elapsed, moved);
         }
         let before = self.now();
         let update = self.advance_at_speed(elapsed, moved);
         self.start_election_playback(before);
-        if self.election.is_some() {
+        if self.playback.election.is_some() {
             PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
         } else {
             update
@@ -145,42 +147,45 @@ impl OpenScenario {
     }
 
     fn advance_at_speed(&mut self, elapsed: Span, moved: bool) -> PlaybackUpdate {
-        self.pending_time += elapsed;
-        self.behind = false;
+        self.playback.pending_time += elapsed;
+        self.playback.behind = false;
         let end = self.timeline().end();
-        let Some(hundredths) = self.pace.hundredths_per_second() else {
+        let Some(hundredths) = self.playback.pace.hundredths_per_second() else {
             return PlaybackUpdate {
                 needs_redraw: self.advance_fact_playback() || moved,
                 ..PlaybackUpdate::default()
             };
         };
-        let virtual_nanos = self.pending_time.as_nanos().saturating_mul(hundredths) / 100;
-        self.pending_time = Span::ZERO;
+        let virtual_nanos = self.playback.pending_time.as_nanos().saturating_mul(hundredths) / 100;
+        self.playback.pending_time = Span::ZERO;
         let mut to = (self.now() + Span::nanos(virtual_nanos)).min(end);
-        if self.has_background_write && to < end {
+        if self.closing.has_background_write && to < end {
             let turn = last_job_turn(to).max(self.now());
-            self.pending_time = Span::nanos(to.since(turn).as_nanos() * 100 / hundredths.max(1));
+            self.playback.pending_time =
+                Span::nanos(to.since(turn).as_nanos() * 100 / hundredths.max(1));
             to = turn;
         }
         if let Some(mark) = self.next_pause_time(to) {
             to = mark;
-            self.playing = false;
+            self.playback.playing = false;
         }
         let steps =
             if self.is_large_cluster() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
         let before = self.now();
         let arrived = self.timeline_mut().go_on(SeekTarget::Time(to), steps);
-        self.behind = !arrived;
-        if !arrived && !self.playing {
+        self.playback.behind = !arrived;
+        if !arrived && !self.playback.playing {
             // Stop exactly at the bookmark.
-            self.seek = Some(PendingSeek::To(SeekTarget::Time(to), None));
+            self.seeking.pending = Some(PendingSeek::To(SeekTarget::Time(to), None));
         }
         self.pause_if_election_ended(before);
-        let mut update =
-            PlaybackUpdate { needs_redraw: moved || !self.playing, ..PlaybackUpdate::default() };
+        let mut update = PlaybackUpdate {
+            needs_redraw: moved || !self.playback.playing,
+            ..PlaybackUpdate::default()
+        };
         if arrived && self.now() >= end && !self.can_extend() {
             update.needs_redraw = true;
-            self.playing = false;
+            self.playback.playing = false;
             update.message = Some(SeekMessage::Key(Role::Warning, DashboardText::AtTheEnd));
         }
         update
@@ -188,8 +193,8 @@ impl OpenScenario {
 
     /// Advances fact-by-fact playback. Returns true if the run advanced.
     fn advance_fact_playback(&mut self) -> bool {
-        if let Some(fast_forward) = self.fast_forward {
-            let part = self.pending_time.as_nanos().min(FAST_FORWARD_DURATION.as_nanos());
+        if let Some(fast_forward) = self.playback.fast_forward {
+            let part = self.playback.pending_time.as_nanos().min(FAST_FORWARD_DURATION.as_nanos());
             if part < FAST_FORWARD_DURATION.as_nanos() {
                 let distance = u128::from(fast_forward.to.since(fast_forward.from).as_nanos());
                 let distance =
@@ -199,7 +204,7 @@ impl OpenScenario {
                 self.timeline_mut().go_on(SeekTarget::Time(to), steps);
                 return true;
             }
-            (self.fast_forward, self.pending_time) = (None, Span::ZERO);
+            (self.playback.fast_forward, self.playback.pending_time) = (None, Span::ZERO);
             self.seek_to(
                 fast_forward.fact.map_or(SeekTarget::Time(fast_forward.to), SeekTarget::Fact),
             );
@@ -211,13 +216,13 @@ impl OpenScenario {
             self.seek_to(SeekTarget::Time(at));
             return true;
         }
-        if self.pending_time < FACT_INTERVAL {
+        if self.playback.pending_time < FACT_INTERVAL {
             return false;
         }
         if let Some(to) = self.prologue_end() {
             // Fast-forward through cluster startup, which another lesson covers.
-            self.pending_time = Span::ZERO;
-            self.fast_forward = Some(FastForward { from: self.now(), to, fact: None });
+            self.playback.pending_time = Span::ZERO;
+            self.playback.fast_forward = Some(FastForward { from: self.now(), to, fact: None });
             return true;
         }
         let next = self.next_known_fact(self.now() + MIN_FACT_GAP);
@@ -233,19 +238,19 @@ impl OpenScenario {
             self.timeline_mut().explore(steps);
             return true;
         }
-        self.pending_time = Span::ZERO;
+        self.playback.pending_time = Span::ZERO;
         if let Some(to) = stop {
-            self.fast_forward = Some(FastForward { from, to, fact: None });
+            self.playback.fast_forward = Some(FastForward { from, to, fact: None });
             return true;
         }
         match next {
             // Fast-forward a long idle period, so that the user notices time passing.
             Some((fact, to)) if to.since(from) > IDLE_THRESHOLD => {
-                self.fast_forward = Some(FastForward { from, to, fact: Some(fact) });
+                self.playback.fast_forward = Some(FastForward { from, to, fact: Some(fact) });
             }
             Some((fact, _)) => self.seek_to(SeekTarget::Fact(fact)),
             None if self.timeline().is_explored() => {
-                self.fast_forward = Some(FastForward { from, to, fact: None });
+                self.playback.fast_forward = Some(FastForward { from, to, fact: None });
             }
             None => self.seek_to_next_fact(),
         }
@@ -255,11 +260,11 @@ impl OpenScenario {
     /// Returns the next time at which playback pauses. Lessons pause at their scenes, except while the
     /// cluster is being served, because API clients expect the clock to keep running.
     pub(super) fn next_pause_time(&mut self, to: SimTime) -> Option<SimTime> {
-        if let Some(at) = self.stop_at {
+        if let Some(at) = self.playback.stop_at {
             // A `sleep` at the prompt may have passed the stop.
             return (at <= to).then_some(at.max(self.now()));
         }
-        if self.is_served { None } else { self.next_stop(self.now(), to) }
+        if self.usage.is_served { None } else { self.next_stop(self.now(), to) }
     }
 
     /// The first time after `after`, and up to `to`, at which the notes pause playback, an election ends, or
@@ -278,31 +283,31 @@ impl OpenScenario {
     /// passage of the user's own notes.
     pub(super) fn on_seek_finished(&mut self) {
         self.return_to_skipped_passage();
-        self.pause_if_bookmark_passed(self.seek_start);
+        self.pause_if_bookmark_passed(self.seeking.start);
     }
 
     pub(super) fn pause_if_bookmark_passed(&mut self, before: SimTime) {
-        if !self.playing {
+        if !self.playback.playing {
             return;
         }
         let now = self.now();
         if let Some(at) = self.next_stop(before, now) {
-            self.playing = false;
+            self.playback.playing = false;
             self.seek_to(SeekTarget::Time(at));
         }
         if now >= self.timeline().end() {
-            self.playing = false;
+            self.playback.playing = false;
         }
     }
 
     pub(in crate::app) fn stop(&mut self) {
-        self.animation.stepped = false;
-        (self.election, self.on_pause) = (None, PauseAction::default());
-        self.playing = false;
-        self.fast_forward = None;
-        self.seek = None;
-        self.step_origin = None;
-        self.pending_time = Span::ZERO;
+        self.playback.animation.stepped = false;
+        (self.playback.election, self.playback.on_pause) = (None, PauseAction::default());
+        self.playback.playing = false;
+        self.playback.fast_forward = None;
+        self.seeking.pending = None;
+        self.seeking.step_origin = None;
+        self.playback.pending_time = Span::ZERO;
     }
 
     /// Stops before the user moves the cursor, which the lesson panel then follows.
@@ -313,9 +318,9 @@ impl OpenScenario {
 
     /// Stops a step that finds no further event. It can still end at a passage of the user's own notes.
     pub(super) fn stop_after_last_fact(&mut self) {
-        let origin = self.step_origin;
+        let origin = self.seeking.step_origin;
         self.stop();
-        self.step_origin = origin;
+        self.seeking.step_origin = origin;
     }
 
     pub(in crate::app) fn play(&mut self) {
@@ -324,21 +329,21 @@ impl OpenScenario {
             self.timeline_mut().seek(SimTime::ZERO);
         }
         self.close_view_of_notes();
-        (self.playing, self.on_pause) = (true, PauseAction::AskPrediction);
+        (self.playback.playing, self.playback.on_pause) = (true, PauseAction::AskPrediction);
         // Show the first fact immediately, as feedback that playback has started.
-        self.pending_time =
-            if self.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
+        self.playback.pending_time =
+            if self.playback.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
         self.resume_election_playback();
     }
 
     pub(in crate::app) fn step_forward(&mut self) {
         self.stop_to_seek();
-        self.animation.stepped = self.timeline_mut().forward();
+        self.playback.animation.stepped = self.timeline_mut().forward();
     }
 
     pub(in crate::app) fn step_back(&mut self) {
         self.stop_to_seek();
-        self.animation.stepped = true;
+        self.playback.animation.stepped = true;
         if let Some(step) = self.timeline().cursor().step.checked_sub(1) {
             self.seek_to(SeekTarget::Step(step));
         }
@@ -346,8 +351,9 @@ impl OpenScenario {
 
     pub(in crate::app) fn step_to_next_fact(&mut self) {
         self.stop_to_seek();
-        self.step_origin = Some(self.now());
-        (self.animation.stepped, self.on_pause) = (true, PauseAction::AskPrediction);
+        self.seeking.step_origin = Some(self.now());
+        (self.playback.animation.stepped, self.playback.on_pause) =
+            (true, PauseAction::AskPrediction);
         self.seek_to_next_fact();
     }
 
@@ -360,8 +366,8 @@ impl OpenScenario {
                 self.seek_to(SeekTarget::Time(self.timeline().end()));
             }
             None => {
-                self.seek_start = self.now();
-                self.seek = Some(PendingSeek::Fact);
+                self.seeking.start = self.now();
+                self.seeking.pending = Some(PendingSeek::Fact);
             }
         }
     }
@@ -406,7 +412,8 @@ impl OpenScenario {
             now + span
         };
         self.go_to_time(at);
-        self.on_pause = if seconds > 0 { PauseAction::AskPrediction } else { PauseAction::Nothing };
+        self.playback.on_pause =
+            if seconds > 0 { PauseAction::AskPrediction } else { PauseAction::Nothing };
     }
 
     pub(in crate::app) fn go_to_start(&mut self) {
@@ -427,11 +434,11 @@ impl OpenScenario {
     }
 
     pub(in crate::app) fn change_speed(&mut self, delta: i64) {
-        self.pending_time = Span::ZERO;
-        self.fast_forward = None;
+        self.playback.pending_time = Span::ZERO;
+        self.playback.fast_forward = None;
         let (now, mut speeds) =
-            (self.pace.hundredths_per_second().unwrap_or(0), SPEEDS.iter().copied());
-        self.pace = if delta > 0 {
+            (self.playback.pace.hundredths_per_second().unwrap_or(0), SPEEDS.iter().copied());
+        self.playback.pace = if delta > 0 {
             PlaybackSpeed::Hundredths(speeds.find(|speed| *speed > now).unwrap_or(MAX_SPEED))
         } else {
             speeds

@@ -8,7 +8,7 @@ use super::incremental_seek::PendingSeek;
 impl OpenScenario {
     /// Whether the run is extended when it reaches its end.
     pub(in crate::app) fn can_extend(&self) -> bool {
-        self.is_served && self.live.has_room_to_extend()
+        self.usage.is_served && self.live.has_room_to_extend()
     }
 
     /// Extends a run that is about to end, in one call. Returns whether it did.
@@ -26,7 +26,7 @@ impl OpenScenario {
     }
 
     pub(in crate::app) fn is_extending(&self) -> bool {
-        matches!(self.seek, Some(PendingSeek::Extension(_)))
+        matches!(self.seeking.pending, Some(PendingSeek::Extension(_)))
     }
 
     /// Replays about `steps` steps of an extension. An original run continues as a branch called `name`.

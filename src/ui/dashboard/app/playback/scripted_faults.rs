@@ -65,7 +65,8 @@ impl OpenScenario {
     /// An unsolved exercise keeps them secret.
     fn scripted_steps(&self, after: SimTime) -> Vec<ScriptedStep<'_>> {
         let mut steps = Vec::new();
-        for step in self.timeline().run().plan().steps.iter().filter(|_| !self.is_unsolved) {
+        for step in self.timeline().run().plan().steps.iter().filter(|_| !self.spoilers.is_unsolved)
+        {
             steps.push(ScriptedStep { at: step.at, step });
             if let StepEffect::Begins { lasting: Some(lasting), .. } = step.action.value.effect() {
                 steps.push(ScriptedStep { at: step.at + lasting.0, step });
@@ -97,7 +98,7 @@ impl OpenScenario {
 
     /// The scenario's faults that follow the user's first fault. An unsolved exercise keeps them secret.
     pub(in crate::app) fn later_scripted_faults(&self) -> impl Iterator<Item = &PlannedStep> {
-        let mut actions = self.timeline().actions().iter().filter(|_| !self.is_unsolved);
+        let mut actions = self.timeline().actions().iter().filter(|_| !self.spoilers.is_unsolved);
         let first_fault =
             actions.find(|(_, action)| is_fault(action.action.word())).map(|(at, _)| at);
         let steps = self.timeline().run().plan().steps.iter();

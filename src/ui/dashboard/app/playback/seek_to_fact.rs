@@ -69,8 +69,8 @@ impl OpenScenario {
     /// Seeks to the previous notable fact.
     pub(in crate::app) fn seek_to_previous_fact(&mut self) {
         self.stop_to_seek();
-        self.step_origin = Some(self.now());
-        self.animation.stepped = true;
+        self.seeking.step_origin = Some(self.now());
+        self.playback.animation.stepped = true;
         let (origin, below) =
             (self.timeline().cursor(), saturating_u32(self.observation().facts.len()));
         let from = below.saturating_sub(self.fact_batch_size());

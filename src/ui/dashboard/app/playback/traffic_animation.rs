@@ -74,8 +74,8 @@ impl TrafficAnimation {
 impl OpenScenario {
     pub(in crate::app) fn update_animation(&mut self, page: &Page) {
         let now = self.now();
-        if self.playing {
-            self.animation.record_traffic(page, now);
+        if self.playback.playing {
+            self.playback.animation.record_traffic(page, now);
         }
     }
 }
@@ -84,12 +84,12 @@ impl UiState {
     /// The current animation state.
     pub(in crate::app) fn animation_state(&self) -> AnimationState {
         let Some(session) = &self.session else { return AnimationState::default() };
-        let animation = &session.animation;
-        let stepped = animation.stepped && !session.playing;
-        let fast = session.fast_forward.is_some();
-        if !session.playing || self.display.still {
+        let animation = &session.playback.animation;
+        let stepped = animation.stepped && !session.playback.playing;
+        let fast = session.playback.fast_forward.is_some();
+        if !session.playback.playing || self.display.still {
             return AnimationState {
-                plays: session.playing,
+                plays: session.playback.playing,
                 fast,
                 stepped,
                 ..AnimationState::default()

@@ -73,7 +73,7 @@ impl App {
         self.update_stops();
         if let Some(session) = &mut self.ui.session {
             session.mark_time_reached();
-            session.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
+            session.reading.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
         }
         let options = self.ui.display;
         let mut panels = self.build_panels();
@@ -211,12 +211,12 @@ impl App {
         // list.
         let follows = match picture {
             Some(picture) => {
-                tier == SizeTier::Huge && !session.playing && picture.focus().is_some()
+                tier == SizeTier::Huge && !session.playback.playing && picture.focus().is_some()
             }
             None => !comparing && causes,
         };
         let show_causes = session.explained.is_some() || focus == Focus::Why || follows;
-        let show_lesson = session.is_reading || focus == Focus::Lesson;
+        let show_lesson = session.reading.is_reading || focus == Focus::Lesson;
         let mut visible = if in_exercise { vec![Focus::Task] } else { Vec::new() };
         if !in_exercise || tier == SizeTier::Huge || matches!(focus, Focus::Main | Focus::Task) {
             visible.push(Focus::Main);
@@ -225,7 +225,7 @@ impl App {
         // none.
         let has_side_column = tier == SizeTier::Huge && picture.is_some() && !in_exercise;
         let notes = has_side_column && session.has_notes()
-            || session.shows_notes && (picture.is_some() || session.has_view_of_notes());
+            || session.reading.shows_notes && (picture.is_some() || session.has_view_of_notes());
         let show_events = has_side_column && !notes && !show_lesson;
         let side =
             [(Focus::Lesson, show_lesson || notes), (Focus::Why, show_causes || show_events)];
@@ -265,7 +265,7 @@ impl App {
     pub(in crate::app) fn focus_panel(&mut self, panel: Focus) {
         if let Some(session) = &mut self.ui.session {
             session.focus = panel;
-            session.shows_notes |= panel == Focus::Lesson && !self.exercises.is_open();
+            session.reading.shows_notes |= panel == Focus::Lesson && !self.exercises.is_open();
         }
     }
 
@@ -288,17 +288,18 @@ impl App {
             Some(session) => {
                 let (name, pane) = match focus {
                     Focus::Main if session.comparison.is_some() => {
-                        (views::compare::NAME.template(lang), &session.comparison_pane)
+                        (views::compare::NAME.template(lang), &session.panes.comparison)
                     }
-                    Focus::Main => {
-                        (VIEWS[session.view].name.template(lang), &session.panes[session.view])
-                    }
-                    Focus::Lesson => (DashboardText::LessonName.text(lang), &session.lesson_pane),
+                    Focus::Main => (
+                        VIEWS[session.view].name.template(lang),
+                        &session.panes.views[session.view],
+                    ),
+                    Focus::Lesson => (DashboardText::LessonName.text(lang), &session.panes.lesson),
                     Focus::Why if session.explained.is_none() && !has_cause_chain(&page) => {
-                        (views::why::CauseViewText::Events.text(lang), &session.causes_pane)
+                        (views::why::CauseViewText::Events.text(lang), &session.panes.causes)
                     }
-                    Focus::Why => (views::why::NAME.template(lang), &session.causes_pane),
-                    Focus::Task => (Exercise::Name.text(lang), &session.task_pane),
+                    Focus::Why => (views::why::NAME.template(lang), &session.panes.causes),
+                    Focus::Task => (Exercise::Name.text(lang), &session.panes.task),
                 };
                 (name, pane, session.focus == focus)
             }
@@ -365,7 +366,9 @@ impl App {
             Focus::Main | Focus::Lesson | Focus::Task => None,
         };
         // The lesson page depends on how far the user has watched and on their predictions.
-        let read = || (session.reached, session.marks().len(), session.predictions.len());
+        let read = || {
+            (session.spoilers.reached, session.marks().len(), session.spoilers.predictions.len())
+        };
         let lookahead = (focus == Focus::Lesson).then(read).unwrap_or_default();
         let highlights = focus == Focus::Main && VIEWS[session.view].lights_choice;
         let selection = selected_target(session, focus).cloned();
@@ -379,10 +382,12 @@ impl App {
             stops: session.lecture.revision(),
             view: session.view,
             stepped: match focus {
-                Focus::Main => (session.animation.stepped, session.election.is_some()),
+                Focus::Main => {
+                    (session.playback.animation.stepped, session.playback.election.is_some())
+                }
                 Focus::Lesson | Focus::Why | Focus::Task => (false, false),
             },
-            is_playing: session.playing && focus == Focus::Why,
+            is_playing: session.playback.playing && focus == Focus::Why,
             inside: pane.open_targets.last().cloned().or(why_target),
             raw: pane.is_raw(),
             filter: pane.filter.clone(),
@@ -420,7 +425,11 @@ impl App {
                     // The map switches to the election view automatically, both when stepping and during
                     // playback.
                     let on_map = session.view == 0 && cx.inside.is_none();
-                    let election = match (on_map, session.election, session.animation.stepped) {
+                    let election = match (
+                        on_map,
+                        session.playback.election,
+                        session.playback.animation.stepped,
+                    ) {
                         (true, Some(_), _) => Some(raft_page(&cx)),
                         (true, None, true) => election_page(&cx),
                         (true, None, false) | (false, ..) => None,
@@ -431,7 +440,7 @@ impl App {
             Focus::Why => {
                 let target = self
                     .causes_panel_target(session)
-                    .filter(|_| session.explained.is_some() || !session.playing);
+                    .filter(|_| session.explained.is_some() || !session.playback.playing);
                 let has_column = self.has_causes_column(session);
                 let mut page = match &target {
                     Some(target) => self.causes_page(session, &cx, target),

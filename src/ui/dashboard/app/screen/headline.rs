@@ -52,7 +52,7 @@ impl App {
         } else {
             ViewHeadline::AwaitingAnswers
         });
-        (session.has_open_questions && session.focus == Focus::Task)
+        (session.spoilers.has_open_questions && session.focus == Focus::Task)
             .then(|| Headline { says: text, ..Headline::default() })
     }
 
@@ -113,6 +113,6 @@ impl App {
 impl OpenScenario {
     /// Whether a diagnosis would give away the answer to an exercise or to a prediction.
     pub(in crate::app) fn hides_answers(&self) -> bool {
-        self.is_unsolved || self.prediction_headline.is_some()
+        self.spoilers.is_unsolved || self.spoilers.prediction_headline.is_some()
     }
 }

@@ -50,13 +50,13 @@ impl App {
         // The standard media player icons, also shown above the diagram.
         let (key, role, icons) = if session.is_seeking() {
             (DashboardText::StateChasing, Role::Warning, ["▶▶", ">>"])
-        } else if session.playing {
+        } else if session.playback.playing {
             (DashboardText::StatePlays, Role::Good, ["▶", ">"])
         } else {
             (DashboardText::StateStands, Role::Waiting, ["❚❚", "||"])
         };
         let icon = icons[usize::from(self.ui.display.ascii)];
-        let pace = match session.pace.hundredths_per_second() {
+        let pace = match session.playback.pace.hundredths_per_second() {
             None => DashboardText::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => format_speed(hundredths, lang),
         };
@@ -113,8 +113,8 @@ impl App {
             let label =
                 DashboardText::StateChasing.text(self.ui.display.lang).trim_end_matches([' ', '·']);
             title = title.and(Role::Faint, format!(" · {label}"));
-        } else if session.playing
-            && let Some(hundredths) = session.pace.hundredths_per_second()
+        } else if session.playback.playing
+            && let Some(hundredths) = session.playback.pace.hundredths_per_second()
         {
             title = title
                 .and(Role::Faint, format!(" · {}", format_speed(hundredths, self.ui.display.lang)));
@@ -151,7 +151,7 @@ pub(in crate::app) fn format_speed(hundredths: u64, lang: Lang) -> String {
 /// The labels of the stops so far, and the markers of the steps and bookmarks that lie ahead.
 fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> TimelineStrip {
     let now = session.now();
-    let shows_steps = session.shows_future() || !session.has_open_questions;
+    let shows_steps = session.shows_future() || !session.spoilers.has_open_questions;
     let is_shown = |stop: &Stop, label: &StopLabel| match label.kind {
         LabelKind::Step => shows_steps,
         LabelKind::Outcome => stop.lines.iter().any(|line| line.known_at <= now),
@@ -165,7 +165,7 @@ fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> TimelineStrip {
 
     for mark in session.visible_marks() {
         // The stops have no bookmark of the scenario while an exercise asks for its time.
-        let has_stop = mark.kind != MarkKind::Bookmark || !session.has_open_questions;
+        let has_stop = mark.kind != MarkKind::Bookmark || !session.spoilers.has_open_questions;
         if mark.at <= now && has_stop {
             continue;
         }

@@ -76,7 +76,7 @@ impl Exercises {
         if self.is_in_incident() {
             self.show_incident(ui, kubectl, saved);
             if let Some(session) = &mut ui.session {
-                session.is_unsolved = !self.is_done() || self.are_views_locked();
+                session.spoilers.is_unsolved = !self.is_done() || self.are_views_locked();
             }
             if kubectl.has_keyboard_focus(ui) {
                 kubectl.paste_text(type_ahead.trim_start());
@@ -118,7 +118,7 @@ impl Exercises {
         let Some(exercise_session) = &mut self.exercise_session else { return };
         match OpenScenario::new(opened) {
             Ok(mut session) => {
-                session.task_pane = exercise_session.pane.clone();
+                session.panes.task = exercise_session.pane.clone();
                 session.focus = Focus::Task;
                 for case in cases {
                     let name = case.case.clone().unwrap_or_default();
@@ -130,9 +130,9 @@ impl Exercises {
                     }
                 }
                 // Hide future timeline markers and notes, so that they do not reveal the answers.
-                session.hides_future = exercise_session.exercise.kind.answers() && !passed;
-                session.has_open_questions = session.hides_future;
-                session.is_unsolved = !passed;
+                session.spoilers.hides_future = exercise_session.exercise.kind.answers() && !passed;
+                session.spoilers.has_open_questions = session.spoilers.hides_future;
+                session.spoilers.is_unsolved = !passed;
                 let is_first = old.is_none();
                 if let Some(old) = old {
                     session.inherit_state_from(*old);

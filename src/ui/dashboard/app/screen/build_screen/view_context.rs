@@ -33,7 +33,7 @@ impl UiState {
             inside: pane.open_targets.last(),
             raw: pane.is_raw(),
             filter: &pane.filter,
-            asks: session.has_open_questions,
+            asks: session.spoilers.has_open_questions,
             hides_answers: session.hides_answers(),
         }
     }
@@ -47,7 +47,7 @@ pub(super) fn selected_target(session: &OpenScenario, focus: Focus) -> Option<&T
     if focus != Focus::Main || !is_history || !pane.filter.is_empty() {
         return pane.selected.as_ref().and_then(LineSelection::target);
     }
-    let before = session.panes.get(session.last_view)?;
+    let before = session.panes.views.get(session.last_view)?;
     let targets = before.selected.as_ref().and_then(LineSelection::target).into_iter();
     targets.chain(before.open_targets.last()).find(|target| matches!(target, Target::Object(..)))
 }
