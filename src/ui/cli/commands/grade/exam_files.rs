@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::ui_texts::exam_command::ExamText;
@@ -196,6 +197,10 @@ pub(super) fn assign_files(
         let is_unopened = matches!(content, Content::Unopened(_));
         let is_exam_file =
             code.is_some() || problem == "other-code" || path.to_lowercase().contains(".json");
+        // The page's download of the answers has the exercises beside the exam.
+        if !is_exam_file && !is_unopened && relative.iter().any(|part| part == WORKSPACE_DIR) {
+            continue;
+        }
         rejected.push(Rejected {
             code: if is_unopened { None } else { code },
             may_hold_work: is_unopened || is_exam_file,
