@@ -136,9 +136,12 @@
   const sentencesOf = memoized((sayfa) => (arama_metni[sayfa.page] || []).flatMap(([yer, baslik, metin]) => {
     const terms = baslik.includes(" · ") ? baslik.split(" · ") : [];
     const names = terms.map((term) => katla(sozler(indexed(term)).join(" ")));
-    return metin.split(/\n|(?<=[.!?:]) (?=\p{Lu})/u)
-      .map((soz) => ({ yer, baslik, metin, names, soz, words: sozler(indexed(`${terms.join(" ")} ${soz}`)) }))
-      .filter(({ words }) => words.length >= 4 || terms.length > 0);
+    return metin.split("\n").flatMap((line) => line.split(/(?<=[.!?:]) (?=\p{Lu})/u).map((soz) => {
+      const [words, isAnswer] = [sozler(indexed(`${terms.join(" ")} ${soz}`)), line.startsWith("\t")];
+      // A few words, as in a table's cell, make a poorer quote than a sentence, and a hidden answer makes none.
+      const weight = isAnswer ? 0.01 : words.length >= 4 || terms.length > 0 ? 1 : 0.3;
+      return { yer, baslik, metin, names, soz: isAnswer ? "" : soz, words, weight };
+    }));
   }));
   /** How well each sentence of a page matches a typed word. */
   const matchesOf = memoized((sayfa) => memoized((yazilan) => {
@@ -150,9 +153,9 @@
     const matches = anlamlar(indexed(sorgu), arama_dizini.terms).flat().map(matchesOf(sayfa));
     const typed = katla(sozler(indexed(sorgu)).join(" "));
     let en = { puan: 0 };
-    for (const [index, { yer, baslik, metin, names, soz }] of sentencesOf(sayfa).entries()) {
+    for (const [index, { yer, baslik, metin, names, soz, weight }] of sentencesOf(sayfa).entries()) {
       if (names.includes(typed)) return { yer, baslik, soz: metin };
-      const toplam = matches.reduce((hep, own) => hep + own[index], 0);
+      const toplam = weight * matches.reduce((hep, own) => hep + own[index], 0);
       if (toplam > en.puan) en = { puan: toplam, yer, baslik, soz };
     }
     return en;
@@ -181,11 +184,16 @@
     target.classList.add("found");
     (target.offsetParent ? target : section)?.scrollIntoView({ block: "center" });
   };
+  /** Marks the visit as a look, which does not replace the reader's place: see lesson/looking.js. */
+  const look = (address) => {
+    land(address);
+    history.replaceState({ ...history.state, looking: { top: scrollY } }, "");
+  };
   const drawResult = (sayfa, sorgu) => {
     const { yer: id, baslik: ad, soz } = cumle(sayfa, sorgu);
     const address = new URL(sayfa.page, kok);
     if (id) address.hash = id;
-    if (soz) address.searchParams.set("hit", [...soz].slice(0, QUOTE_LENGTH).join(""));
+    address.searchParams.set("hit", [...soz ?? ""].slice(0, QUOTE_LENGTH).join(""));
     const bag = make("a", { href: address }, ad ? `${sayfa.title} › ${ad}` : sayfa.title);
     bag.onclick = (event) => {
       if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -193,10 +201,11 @@
       event.preventDefault();
       close();
       kutu.blur();
-      if (address.pathname === location.pathname) land(address);
+      if (address.pathname === location.pathname) look(address);
       else location.assign(address);
     };
-    return make("li", {}, bag, ...(soz ? [make("p", {}, soz)] : []));
+    const hidden = english ? "In the answer to a question of this section." : "Bu kısımdaki bir sorunun yanıtında geçiyor.";
+    return make("li", {}, bag, ...(soz === undefined ? [] : [make("p", {}, soz || hidden)]));
   };
   const goster = async (limit = PAGES_SHOWN) => {
     const isLoaded = await yukle();
@@ -220,7 +229,7 @@
   const arrival = new URL(location.href);
   if (arrival.searchParams.has("hit")) {
     history.replaceState(history.state, "", arrival.pathname + arrival.hash);
-    land(arrival);
+    Prova.run(() => look(arrival));
   }
   // Bu betik yüklenirken yazılmış olanlar.
   if (document.activeElement === kutu || kutu.value && !arrival.searchParams.has("hit")) goster();

@@ -44,7 +44,7 @@ spec:
 
   const tellKept = (version, word = words.kept) => message({ text: `${word} ${shortName(version)}`, topic: "kept", action: [words.work, showWork] });
 
-  // What the editor holds. `kind` is "exercise", "stored", "own" (to be run) or "object" (kubectl edit).
+  // What the editor holds. `kind` is "exercise", "stored", "typed" or "own" (both to be run), or "object" (kubectl edit).
   let open = null;
   let view = null;
   const current = () => open.files[$("editor-file").selectedIndex];
@@ -129,7 +129,7 @@ spec:
 
   /** Gives a file its name in the workspace, and the text of its draft. */
   const withDraft = (kind, { name, ...rest }) => {
-    const file = { name, path: kind === "exercise" || kind === "stored" || name === TYPED ? name : OWN + name.replace("./", ""), ...rest };
+    const file = { name, path: kind === "exercise" || kind === "stored" || kind === "typed" ? name : OWN + name.replace("./", ""), ...rest };
     if (kind === "object" || file.readonly) return { ...file, draft: file.text };
     const lapsed = workspace.setLapsedDraftAside(sourceOf(file));
     if (lapsed) tellKept(lapsed);
@@ -145,8 +145,8 @@ spec:
       view ??= loaded.view($("editor-text"));
       open = { kind, files: files.map((file) => withDraft(kind, file)), shown: null, exercise: frame()?.exercise };
       $("editor-file").replaceChildren(...files.map(() => make("option")));
-      $("editor-save").textContent = { exercise: words.save, own: words.run }[kind] ?? words.store;
-      $("editor-apply").hidden = kind !== "own" || !frame()?.run || name.endsWith(".ron");
+      $("editor-save").textContent = { exercise: words.save, own: words.run, typed: words.run }[kind] ?? words.store;
+      $("editor-apply").hidden = !["own", "typed"].includes(kind) || !frame()?.run || name.endsWith(".ron");
       $("editor").hidden = false;
     }
     $("editor-file").selectedIndex = open.files.findIndex((file) => file.name === name);
@@ -154,7 +154,8 @@ spec:
     view.focus();
   };
 
-  const save = (purpose) => {
+  const save = (action) => {
+    const purpose = action === "apply" ? action : "open";
     const { kind, files, shown } = open;
     const saved = files.filter((file) => !file.readonly && (file === shown || isChanged(file)));
     for (const file of saved) {
@@ -165,27 +166,29 @@ spec:
         continue;
       }
       file.text = text;
+      if (file.path.startsWith("alistirmalar/") && text !== workspace.files.get(file.path)) send({ keep_answer: file.path });
       // Stored at once: grading it may take long, or stop the engine. The engine stores a dropped file, without a dump's secrets.
-      if (kind !== "own" || file.name === TYPED) workspace.write({ [file.path]: text });
+      if (kind !== "own") workspace.write({ [file.path]: text });
       keepTyped(file);
-      if (kind === "own") add([new File([text], file.name)], purpose === "apply" ? purpose : "open");
+      if (kind === "own") add([new File([text], file.name)], purpose);
+      else if (kind === "typed") playIfOpened(() => send({ typed: { text, purpose } }));
       else send({ save: { name: file.name, text } });
     }
     if (kind === "object") hide();
     else label();
   };
 
-  const editTyped = () => edit("own", TYPED, [{ name: TYPED, text: workspace.files.get(TYPED) ?? EXAMPLE }]);
+  const editTyped = () => edit("typed", TYPED, [{ name: TYPED, text: workspace.files.get(TYPED) ?? EXAMPLE }]);
 
   /** Opens a text that could not be loaded, unless it comes from the editor. */
-  const repair = (name, text) => open?.shown?.name !== name && edit("own", name, [{ name, text }]);
+  const repair = (name, text) => !(open?.kind === "own" && open.shown?.name === name) && edit("own", name, [{ name, text }]);
 
   /** Follows a file or a draft that the dashboard or another tab has written. */
   const changed = (name) => {
     const file = open?.kind !== "object" && open?.files.find(({ path }) => name === path || name === workspace.DRAFTS + path);
     if (!file) return;
     // The stored copy of a dump lacks its secrets.
-    if (open.kind !== "own" || file.name === TYPED) file.text = workspace.files.get(file.path) ?? file.text;
+    if (open.kind !== "own") file.text = workspace.files.get(file.path) ?? file.text;
     const lapsed = workspace.setLapsedDraftAside(sourceOf(file));
     if (lapsed) tellKept(lapsed);
     file.draft = workspace.textOf(sourceOf(file));
@@ -212,15 +215,17 @@ spec:
     return path.startsWith("alistirmalar/") ? () => edit("stored", path, [{ name: path, text }]) : undefined;
   };
 
-  const contentsAfter = async (request) => (await send(request))?.outputs.find((output) => output.do === "contents");
+  /** Sends a request that also needs the drafts. */
+  const sendWithDrafts = (request) => (send({ unchecked: archive.uncheckedFiles() }), send(request));
   const host = {
-    contents: () => contentsAfter("contents"),
-    checkExport: () => send("export"),
-    importFiles: (files) => contentsAfter({ import: files }),
+    contents: async () => (await sendWithDrafts("contents"))?.outputs.find((output) => output.do === "contents"),
+    checkExport: () => sendWithDrafts("export"),
+    importFiles: (files) => sendWithDrafts({ import: files }),
     restoreExam: (name) => send({ restore_exam: { name } }),
     tell: (text) => message({ text, topic: "work" }),
     opener,
   };
+  Prova.importTexts = (texts) => archive.importTexts(host, texts);
   const showWork = () => archive.showWork(host);
   const exportAll = () => archive.exportWork(host, true).catch(failed);
 
@@ -278,5 +283,5 @@ spec:
     }
   });
 
-  return { edit, repair, changed, follow, exportAll, tellKept };
+  return { edit, repair, changed, follow, exportAll, showWork, tellKept };
 };

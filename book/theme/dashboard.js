@@ -1,6 +1,6 @@
 // The dashboard in a page: sends input and time to the engine, and shows what comes back.
 "use strict";
-(() => {
+Prova.run(() => {
   const $ = (id) => document.getElementById(id);
   const all = (selector) => [...document.querySelectorAll(selector)];
   const make = (tag, properties = {}, ...children) => {
@@ -82,6 +82,8 @@
       hasWarned = fails;
     },
   });
+
+  workspace.adviseExport((text) => message({ text, topic: "advice", action: [words.export, files.exportAll] }));
 
   const chooseKeys = () => {
     const offered = frame.keys.slice(0, -1).filter(({ label }, place) => place === 0 || !frame.run || !TOOLBAR_KEYS.test(label));
@@ -229,6 +231,7 @@
     unstored: ({ text }) => message({ text, bad: true, topic: "session", action: [words.download, () => send("download")] }),
     // Each file has a message of its own.
     file_not_stored: ({ text }) => message({ text, bad: true, topic: text }),
+    answer_kept: () => message({ text: words.passing, topic: "kept", action: [words.work, files.showWork] }),
     address: showAddress,
     share: showShare,
   };
@@ -295,7 +298,7 @@
     workspace.write(response.writes, since);
     for (const [name, text] of Object.entries(response.writes)) {
       // After a reset, a draft would hide the starter file.
-      if (text === null) workspace.setAside(workspace.DRAFTS + name);
+      if (text === null && !workspace.isPageFile(name)) workspace.setAside(workspace.DRAFTS + name);
       files.changed(name);
     }
     if (response.frame) {
@@ -314,7 +317,7 @@
     // Update the address as soon as a run is stored as a session, because the old one opens the unchanged run.
     if (Object.keys(response.writes).some((name) => name.startsWith(".prova/oturum")) && (!frame?.run?.playing || !address.startsWith("session="))) send("address");
     // What an import or an export has to say is not replaced by the engine's other messages.
-    const topic = request.dashboard?.import ? "import" : request.dashboard === "export" ? "export" : "engine";
+    const topic = request.dashboard?.import || request.dashboard?.restore_exam ? "import" : request.dashboard === "export" ? "export" : "engine";
     for (const output of response.outputs) OUTPUTS[output.do]?.(output, topic);
     schedule();
     return response;
@@ -322,10 +325,11 @@
 
   const send = (dashboard) => {
     if (dashboard === "export") dismiss("export");
-    if (Object.hasOwn(dashboard, "link") || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
-    if (dashboard.add) isFromLink = false;
+    if (Object.hasOwn(dashboard, "link") || dashboard.add || dashboard.typed || dashboard.input?.button === "lessons") dismiss("engine");
+    if (dashboard.add || dashboard.typed) isFromLink = false;
     // A command, a file or a link that comes while the engine loads waits for it.
-    return !engine && (typeof dashboard === "string" || dashboard.add || dashboard.import || dashboard.restore_exam || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
+    const waits = typeof dashboard === "string" || ["add", "typed", "unchecked", "import", "restore_exam", "link"].some((name) => dashboard[name]);
+    return !engine && waits ? started.then(() => call({ dashboard })) : call({ dashboard });
   };
 
   const input = (pressed, isRepeat = false) => {
@@ -491,4 +495,4 @@
   fit();
   focus();
   navigate((fragment) => (started = start(fragment)));
-})();
+});

@@ -14,6 +14,17 @@
 
   Prova.hasEngine = folder !== undefined;
 
+  /** The page's scripts, while they wait for their storage. Some browsers give each file a storage of its own. */
+  Prova.run = (script) => (Prova.waiting ? Prova.waiting.push(script) : script());
+  try {
+    if (location.protocol === "file:" && !localStorage["prova:shared"]) {
+      Prova.waiting = [];
+      document.head.append(Object.assign(document.createElement("script"), { src: "theme/shared-storage.js" }));
+    }
+  } catch {
+    // The storage is off.
+  }
+
   const report = (change) => {
     loading = { ...loading, ...change };
     for (const listener of listeners) listener(loading);

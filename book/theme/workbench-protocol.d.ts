@@ -46,8 +46,8 @@ declare namespace Workbench {
 
     /** What xterm.js passes to `onData`. The engine edits the line, completes it, and keeps the history. */
     | { do: "input"; data: string }
-    /** Runs lines in turn, after writing `files`. It may follow `scene` at once. With `own`, the clock plays afterwards even if the scene suggests the line. */
-    | { do: "run"; text: string; files?: Record<string, string>; own?: boolean }
+    /** Runs lines in turn, after writing `files` and the open scene's `drafts`, which are by their names in the workspace. It may follow `scene` at once. With `own`, the clock plays afterwards even if the scene suggests the line. */
+    | { do: "run"; text: string; files?: Record<string, string>; drafts?: Record<string, string>; own?: boolean }
     /** Answers the event `edit_object`. To cancel, send the text unchanged. */
     | { do: "edited"; text: string }
     /** Answered by the event `diagnostics`. */
@@ -75,11 +75,17 @@ declare namespace Workbench {
     | { do: "topics" }
     /** Answered by the event `share`. */
     | { do: "share" }
+    /** Answered by the event `download`, with the run as a scenario. */
+    | { do: "download" }
+    /** Copies the student's files to the dashboard. Answered by the event `hand_over`. */
+    | { do: "hand_over" }
+    /** The drafts and the answers in forms, for the `import`, `export` or `contents` that follows. */
+    | { do: "unchecked"; files: Record<string, string> }
     /** The argument of the workspace's `onChange`. */
     | { do: "stored"; name: string; text: string | null; conflict: boolean }
     /** Merges an export or the program's files into the workspace. */
     | { do: "import"; files: Upload[] }
-    /** Warns of the solved exercises whose files no longer pass. */
+    /** Records what was exported, and warns of the solved exercises whose files no longer pass. */
     | { do: "export" }
     /** Answered by the event `contents`. */
     | { do: "contents" }
@@ -171,8 +177,12 @@ declare namespace Workbench {
     | { do: "quiz"; id: string; right: boolean; notes: Prose[]; solution: Prose; why: Prose }
     /** The answer to a quiz is not a number, and does not count. */
     | { do: "unreadable"; text: string }
-    /** The names of the files that `prova grade` reads and of the unchanged starter files, and the titles of the sessions by name. It also follows an import. */
-    | { do: "contents"; answers: string[]; starters: string[]; titles: Record<string, string> }
+    /** The run's fragment for dashboard.html, or null if it is too large. `note` is for the student to read first. */
+    | { do: "hand_over"; fragment: string | null; note: string | null }
+    /** A check or a command has replaced a passing answer, which is now this kept version. */
+    | { do: "answer_kept"; version: string }
+    /** The names of the files that `prova grade` reads, and what a learner calls each file. */
+    | { do: "contents"; answers: string[]; titles: Record<string, string> }
     | { do: "topics"; levels: number; topics: { id: string; title: string; solved: number; due: boolean }[] };
 
   interface Player {
@@ -354,6 +364,9 @@ declare namespace Workbench {
   /** What engine-loader.js puts in `globalThis.Prova`. */
   interface Loader {
     hasEngine: boolean;
+    /** Runs a script of the page, once its storage is ready. Until then it is among `waiting`. */
+    run(script: () => unknown): unknown;
+    waiting?: (() => unknown)[] | null;
     /** Starts the engine, once. After a failure, the next call tries again. */
     engine(): Promise<Engine>;
     /** Fetches and stores the engine. The loader calls it at the reader's first scroll, key or click. */

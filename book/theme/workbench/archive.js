@@ -1,8 +1,7 @@
 // Writes the workspace as a ZIP archive, and merges an archive or loose files into it.
 import { download } from "./download.js";
 import { uncheckedIn } from "./memory.js";
-import { draftOf, labelOf, setAside } from "./versions.js";
-import { DRAFTS, NOTES, files, importedTimes, isPageFile, keep, namesIn, originalOf, savedAt, write } from "./workspace.js";
+import { ANSWERS, DRAFTS, NOTES, files, importedTimes, originalOf, savedAt, textsIn, write } from "./workspace.js";
 
 export const BYTES_MAX = 64 << 20;
 export const TOO_LARGE = "{{Sayfa en çok 64 MiB'lık dosya açar; daha büyük dosyalar için kurulu programı kullanın.|The page opens up to 64 MiB; use the installed program for more.}}";
@@ -95,82 +94,48 @@ export async function exportWork(host, isWhole) {
     const path = answers.includes(name) || name.startsWith(".prova/") ? name : HIDDEN + name;
     return [path, [new TextEncoder().encode(text), zipTime(savedAt(name))]];
   });
-  download(isWhole ? "{{prova-calismam|prova-work}}.zip" : "{{prova-yanitlarim|prova-answers}}.zip", zipSync(Object.fromEntries(entries)));
+  const stem = isWhole ? "{{prova-calismam|prova-work}}" : "{{prova-yanitlarim|prova-answers}}";
+  download(`${stem}${Prova.hasOwnStorage ? "-{{tek-sayfa|one-page}}" : ""}.zip`, zipSync(Object.fromEntries(entries)));
   await host.checkExport();
+  if (Prova.hasOwnStorage) host.tell("{{Bu dosyada yalnızca bu sayfadaki çalışmanız var.|This file has only your work on this page.}}");
   const tasks = tasksWithDrafts().join(", ");
   const fate = isWhole ? "{{Arşivde taslak olarak yer alır ve notlandırılmaz.|The archive has it as a draft, which is not graded.}}" : "{{Bu dosyada yer almaz.|This file does not have it.}}";
   if (tasks) host.tell(`{{Şu görevlerde denetlenmemiş metniniz var|These tasks have text that you have not checked}}: ${tasks}. ${fate}`);
 }
 
-/** Whether a draft, an answer or a note has the form that the pages expect. @param {string} name @param {string} text */
-function isReadable(name, text) {
-  try {
-    const value = JSON.parse(text);
-    return name.startsWith(NOTES) || typeof value?.[name.startsWith(DRAFTS) ? "text" : "value"] === "string";
-  } catch {
-    return false;
+/** The drafts and the answers in forms, which the engine gets only when it needs them. */
+export const uncheckedFiles = () => ({ ...textsIn(DRAFTS), ...textsIn(ANSWERS) });
+
+/** Returns whether the engine has merged them. @param {Page.Host} host @param {[string, BlobPart][]} entries */
+async function importEntries(host, entries) {
+  const isNote = (/** @type {[string, BlobPart]} */ [path]) => path.includes(NOTES);
+  const uploads = await Promise.all(entries.filter((entry) => !isNote(entry)).map(([path, content]) => upload(path, content)));
+  if (!await host.importFiles(uploads)) return false;
+  for (const [path, content] of entries.filter(isNote)) {
+    const [name, text] = [path.slice(path.indexOf(NOTES)), await new Blob([content]).text()];
+    if (!files.has(name)) write({ [name]: text });
   }
+  return true;
 }
 
-/** A draft of a file, as a change of that file's present text. @param {string} path @param {string} text */
-const rebased = (path, text) => JSON.stringify({ base: files.get(path), text });
-
-/**
- * Adds a draft, an answer or a note. If the workspace has another one, that stays. Returns the name of a kept version.
- * @param {string} name @param {string} imported @param {string[]} starters The starter files that are unchanged.
- */
-function adopt(name, imported, starters) {
-  const path = name.startsWith(DRAFTS) ? name.slice(DRAFTS.length) : "";
-  const text = starters.includes(path) && files.has(path) ? rebased(path, JSON.parse(imported).text) : imported;
-  // If the file here has stayed, a draft of the imported one does not apply to it.
-  const applies = !files.has(path) || files.get(path) === JSON.parse(text).base;
-  if (!files.has(name) && applies) write({ [name]: text });
-  else if (files.get(name) !== text && !name.startsWith(NOTES)) return keep(originalOf(name) ?? name, text, ".gelen");
-  return undefined;
-}
-
-/**
- * Hands files to the engine, and keeps each draft whose file they replace. A starter file, which may be in the other language, displaces no draft.
- * @param {Page.Host} host @param {Workbench.Upload[]} uploads
- */
-async function importFiles(host, uploads) {
-  const edited = namesIn(DRAFTS).map((name) => name.slice(DRAFTS.length)).map((path) => ({ path, before: files.get(path), draft: draftOf(path) }));
-  const starters = (await (uploads.length ? host.importFiles(uploads) : host.contents()))?.starters ?? [];
-  const displaced = [];
-  for (const { path, before, draft } of edited) {
-    if (!draft || [before, draft.base, draft.text].includes(files.get(path))) continue;
-    // She may have typed on while the engine worked.
-    if (starters.includes(path)) write({ [DRAFTS + path]: rebased(path, (draftOf(path) ?? draft).text) });
-    else displaced.push(setAside(DRAFTS + path) ?? []);
+/** Imports texts that have their names in a workspace. @param {Page.Host} host @param {[string, string][]} texts */
+export async function importTexts(host, texts) {
+  // An import takes one text of each name.
+  for (let rest = texts; rest.length;) {
+    const firsts = rest.filter(([name], index) => rest.findIndex(([other]) => other === name) === index);
+    if (!await importEntries(host, firsts.map(([name, text]) => [name.startsWith(".prova/") ? name : HIDDEN + name, text]))) return false;
+    rest = rest.filter((entry) => !firsts.includes(entry));
   }
-  return { starters, displaced: displaced.flat() };
+  return true;
 }
-
-/** Says where the unchecked texts are that an import could not leave in the editor. @param {string[]} own @param {string[]} imported */
-const describeKept = (own, imported) => [
-  ...own.map((name) => `{{İçe aktarılan dosya, üzerinde çalıştığınız dosyanın yerini aldı. Burada yazdığınız metin saklandı|The import has replaced a file that you were editing. The text that you typed here is now}}: ${labelOf(name)}`),
-  ...own.map((name) => originalOf(name) ?? name).filter(draftOf).map((name) => `{{Düzenleyicide artık içe aktarılan taslak var|The editor now has the imported draft}}: ${labelOf(name)}`),
-  ...imported.map((name) => `{{Buradaki metniniz değişmedi. İçe aktarılan taslak ayrıca saklandı|Your text here stays. The imported draft differs, and is now}}: ${labelOf(name)}`),
-  "{{Bu sürümleri Çalışmam’dan okuyabilir ve geri yükleyebilirsiniz.|You can read and restore each version in My work.}}",
-].join("\n");
 
 /** @param {Page.Host} host @param {File[]} chosen Archives, or single files such as that of an exam. */
 export async function importWork(host, chosen) {
   if (chosen.reduce((sum, file) => sum + file.size, 0) > BYTES_MAX) return host.tell(TOO_LARGE);
-  /** @param {File} file @returns {Promise<[string, Uint8Array<ArrayBuffer>][]>} */
-  const entriesOf = async (file) => (/\.zip$/i.test(file.name) ? unzip(file) : [[file.name, new Uint8Array(await file.arrayBuffer())]]);
+  /** @param {File} file @returns {Promise<[string, BlobPart][]>} */
+  const entriesOf = async (file) => (/\.zip$/i.test(file.name) ? unzip(file) : [[file.name, file]]);
   try {
-    const entries = (await Promise.all(chosen.map(entriesOf))).flat();
-    const pageName = (/** @type {string} */ name) => [name.slice(name.indexOf(".prova/"))].find(isPageFile);
-    const others = entries.filter(([name]) => !pageName(name));
-    const { starters, displaced } = await importFiles(host, await Promise.all(others.map(([name, bytes]) => upload(name, bytes))));
-    const texts = entries.map(([path, bytes]) => ({ name: pageName(path) ?? "", bytes })).filter(({ name }) => name)
-      .map(({ name, bytes }) => ({ name, text: new TextDecoder().decode(bytes) }));
-    const damaged = texts.filter(({ name, text }) => !isReadable(name, text));
-    const kept = texts.filter((file) => !damaged.includes(file)).flatMap(({ name, text }) => adopt(name, text, starters) ?? []);
-    if (displaced.length + kept.length) host.tell(describeKept(displaced, kept));
-    if (damaged.length) throw new Error(damaged.map(({ name }) => name).join(", "));
-    if (!others.length && !kept.length) host.tell(`{{İçe aktarılan dosya sayısı|Files imported}}: ${entries.length}`);
+    await importEntries(host, (await Promise.all(chosen.map(entriesOf))).flat());
   } catch (error) {
     host.tell(`{{Dosya okunamıyor:|The file cannot be read:}} ${error instanceof Error ? error.message : error}`);
   } finally {

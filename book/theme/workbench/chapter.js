@@ -71,9 +71,10 @@ function restoreScroll() {
   else if (location.hash === encodeURI("#{{alıştırmalar|exercises}}")) all(".alistirma")[0]?.scrollIntoView();
   else document.querySelector(":target")?.scrollIntoView();
 }
+const keepReading = () => history.state?.looking || keepPlace();
 function keepScroll() {
   keepInHistory({ place: currentPlace() });
-  keepPlace();
+  keepReading();
 }
 restoreScroll();
 document.documentElement.classList.remove("arriving");
@@ -91,6 +92,9 @@ for (const box of all(".sinama, #route-end")) nearEnd.observe(box);
 // The forms are higher than the questions that they replace.
 if (earlier.place) loadRest().then(restoreScroll);
 
+const markCurrent = () => !history.state?.looking && find("[aria-current=page]").dataset.exercises && send({ do: "read", chapter });
+on("reading", markCurrent);
+
 function wake() {
   if (isInterested) return;
   isInterested = true;
@@ -99,7 +103,7 @@ function wake() {
   // It adds a slider to the table of a setting.
   if (all(".ayar").length) load("recordings.js");
   if (isVisible()) openCurrent();
-  if (find("[aria-current=page]").dataset.exercises) send({ do: "read", chapter });
+  markCurrent();
 }
 
 const follow = debounced(150, () => {
@@ -116,7 +120,7 @@ const follow = debounced(150, () => {
 addEventListener("scroll", follow);
 addEventListener("click", keepScroll, true);
 // A click may go on to change the scene or the tab.
-addEventListener("click", debounced(100, keepPlace));
+addEventListener("click", debounced(100, keepReading));
 for (const type of ["scroll", "resize", "click", "input"]) addEventListener(type, updateNext);
 for (const type of ["pointerdown", "keydown"]) addEventListener(type, wake);
 new ResizeObserver(updateNext).observe(find("main"));

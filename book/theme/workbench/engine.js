@@ -96,5 +96,3 @@ export async function deliver(request) {
 }
 
 document.addEventListener("visibilitychange", tick);
-// A page from the back/forward cache has missed what other pages stored since.
-addEventListener("pageshow", (event) => event.persisted && location.reload());

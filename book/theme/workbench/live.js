@@ -6,10 +6,11 @@ import {} from "./panel/player.js";
 import {} from "./panel/editor.js";
 import {} from "./panel/checked-answer.js";
 import {} from "./panel/menu.js";
-import {} from "./panel/work-bar.js";
+import { useWork } from "./panel/work-bar.js";
 import { button, make, prose } from "./dom.js";
 import { emit, on, send } from "./engine.js";
-import { dismiss, notify } from "./panel/notices.js";
+import { adviseExport } from "./export-advice.js";
+import { addNotice, dismiss, notify } from "./panel/notices.js";
 import { bench, isVisible } from "./panel/panel.js";
 
 /** Below this width the text of the wide drawing would be under 12 px. */
@@ -27,6 +28,7 @@ on("message", ({ text, bad, anyway }) => notify(bad, make("p", {}, ...prose(text
   dismiss();
   send({ do: "link", fragment: anyway, anyway: true });
 })));
+adviseExport((text) => addNotice(make("p", {}, text), button("{{Dışa aktar|Export}}", () => useWork("export"))).classList.add("lasting"));
 on("layout", report);
 new ResizeObserver(report).observe(bench);
 emit("layout", null);

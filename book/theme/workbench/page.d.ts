@@ -3,6 +3,12 @@
 declare var Prova: Workbench.Loader & {
   /** Set by `my-work.js`. */
   myWork(action: "list" | "export" | "import"): Promise<unknown>;
+  /** Imports texts by their names in the workspace. Gives whether the engine has answered. Set by `my-work.js` and the dashboard. */
+  importTexts?(texts: [string, string][]): Promise<boolean>;
+  /** Whether this page shares its storage with no other. */
+  hasOwnStorage?: boolean;
+  /** The modules that have run. */
+  modules: { workspace?: typeof import("./workspace.js") };
   /** Filled by `tasks-NN.js`. */
   tasks?: Page.Task[];
   editorTools: {
@@ -27,7 +33,7 @@ declare namespace Page {
   type Parts = Required<Omit<Workbench.Response, "error" | "writes" | "events" | "wake">>;
   type Events = { [E in Workbench.Event as E["do"]]: E };
   /** The parts and events of a response, and what the modules tell each other. */
-  type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; submit: null; finishEdit: (() => void) | null; failure: string };
+  type Topics = Parts & Events & { started: null; asked: null; reading: null; opening: boolean; layout: null; file: string; submit: null; finishEdit: (() => void) | null; failure: string };
 
   interface WorkspaceListener {
     /** A file has changed other than by the engine's own write. With `conflict`, the engine has to merge it. */
@@ -41,12 +47,17 @@ declare namespace Page {
   interface Host {
     contents(): Promise<Events["contents"] | undefined>;
     checkExport(): Promise<unknown>;
-    importFiles(files: Workbench.Upload[]): Promise<Events["contents"] | undefined>;
+    /** Gives nothing if the engine has failed. */
+    importFiles(files: Workbench.Upload[]): Promise<unknown>;
     restoreExam(version: string): Promise<unknown>;
     tell(text: string): unknown;
     /** The action that opens a file, if the page has one. */
     opener?(name: string): (() => unknown) | undefined;
   }
+  /** `refresh` draws the list again, below what there is to say. */
+  interface WorkDialog { close(): void; refresh(news?: string): void }
+  /** What storage.html sends: all of its entries at first, then each change by another page and each refused write. */
+  interface FrameMessage { entries?: Record<string, string> | null; key?: string; value?: string | null; refused?: string }
   /** The file to which a draft applies. */
   type Source = Pick<Workbench.File, "path" | "text" | "given">;
   /** An answer in a form. With `lang`, 0.13.0 has stored it as the field showed it. `checked` marks a submitted answer to a quiz. */

@@ -26,6 +26,8 @@ export function goToPlace({ section, block, offset, open }) {
   if (target) scrollBy(0, target.getBoundingClientRect().top - Math.max(offset, 1 - target.offsetHeight));
 }
 
+export const storedPlace = () => recall(key);
+
 /** Stores the place, with the scene and the tab of the workbench. */
 export function keepPlace() {
   const [place, { scene, tab }] = [currentPlace(), history.state ?? {}];
@@ -33,7 +35,7 @@ export function keepPlace() {
 }
 
 if (location.hash === RESUME) {
-  history.replaceState(recall(key), "", location.pathname);
+  history.replaceState(storedPlace(), "", location.pathname);
   // A chapter goes there itself, once it has unfolded its answers.
   if (history.state && !document.documentElement.matches(".bench")) goToPlace(history.state.place);
 }

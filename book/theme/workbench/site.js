@@ -11,9 +11,10 @@ for (const link of all("a.route-entry")) {
 
 onProgress(({ last, chapters, exercises }) => {
   for (const link of all("a[data-exercises]")) {
-    const id = link.getAttribute("href")?.replace(".html", "") ?? "";
+    const id = link.getAttribute("href")?.split(".")[0] ?? "";
     const solved = Object.keys(exercises).filter((own) => exercises[own] === "done" && parseInt(own) === parseInt(id));
     const isRead = chapters[id]?.read;
+    link.setAttribute("href", `${id}.html${id === last && !isRead ? RESUME : ""}`);
     for (const start of id === last ? all(".start .primary") : []) {
       start.setAttribute("href", `${id}.html${RESUME}`);
       say(start, `{{${parseInt(id)}. bölüme devam edin|Continue chapter ${parseInt(id)} }}`);

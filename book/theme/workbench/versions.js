@@ -1,5 +1,5 @@
 // The drafts of the workspace's files, and the way back to a kept version.
-import { read, save } from "./memory.js";
+import { read, save, uncheckedIn } from "./memory.js";
 import { DRAFTS, files, keep, namesIn, originalOf, write } from "./workspace.js";
 
 /** Removes a file, and keeps its text. Returns the name of the kept version. @param {string} name */
@@ -31,11 +31,16 @@ export function restore(version, isDraft = false) {
   write({ ...isDraft && base !== text ? { [DRAFTS + name]: JSON.stringify({ base, text }) } : { [name]: text }, [version]: null });
 }
 
-/** Like `restore`, but an exercise's manifest or scenario comes back as a draft, because only a check may change a mark. @param {string} version */
+/** Like `restore`, but an exercise's manifest or scenario comes back as a draft, because only a check may change a mark. Returns whether it did. @param {string} version */
 export function restoreUnchecked(version) {
   const [name = "", folder = ""] = /^(alistirmalar\/[^/]+\/)(.*\.yaml|scenario\.ron)$/.exec(originalOf(version) ?? "") ?? [];
   // A draft needs its file. The files of an untouched exercise are not stored.
-  restore(version, name !== "" && (files.has(name) || namesIn(folder).every(originalOf)));
+  const isDraft = name !== "" && (files.has(name) || namesIn(folder).every(originalOf));
+  // The unchecked answers in a form would hide the restored ones.
+  const [, id] = /^alistirmalar\/([^/]+)\/answer\.ron\./.exec(version) ?? [];
+  if (id) uncheckedIn(id).forEach(setAside);
+  restore(version, isDraft);
+  return isDraft;
 }
 
 /** @param {string} path @returns {{ base: string, text: string } | null} */

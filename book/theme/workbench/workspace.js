@@ -6,6 +6,7 @@
 // | `.prova/files/CHAPTER/…`, `.prova/workbench-run-ID.json` | the files of a chapter or the dashboard, and the run of a scene |
 // | `.prova/drafts/NAME`, `.prova/answers/…` | unchecked text for the file NAME, and the answers in forms |
 // | `.prova/page/…` | where the learner was, and what a page can compute again |
+// | `.prova/lineage.json` | the fingerprints of the texts that were exported or imported |
 // | `NAME.eski`, `NAME.gelen` | kept versions of NAME, which were replaced or imported |
 //
 // Invariant: a text that its writer has not seen is never replaced. It is merged, or becomes a kept version.
@@ -46,6 +47,8 @@ export const engineFiles = () => Object.fromEntries([...files].filter(([name]) =
 export const originalOf = (name) => /^(.*)\.(eski|gelen)(-\d+)?$/.exec(name)?.[1];
 /** @param {string} prefix */
 export const namesIn = (prefix) => [...files.keys()].filter((name) => name.startsWith(prefix)).sort();
+/** @param {string} prefix */
+export const textsIn = (prefix) => Object.fromEntries([...files].filter(([name]) => name.startsWith(prefix)));
 /** Whether closing the page would lose work. */
 export const isAtRisk = () => [...unstored.keys()].some((name) => !name.startsWith(NOTES));
 /** @param {string} journal */
@@ -107,8 +110,10 @@ export function keep(name, text, suffix = ".eski") {
 /** Stores what the browser has not taken yet. */
 function flush() {
   // New files come first, and a file waits for its kept version, so that a full storage never loses the old text.
-  for (const name of [...unstored.keys()].sort((one, other) => Number(seen.has(one)) - Number(seen.has(other)))) {
-    if (seen.has(name) && [...unstored.keys()].some((other) => originalOf(other) === name)) continue;
+  const names = [...unstored.keys()].sort((one, other) => Number(seen.has(one)) - Number(seen.has(other)));
+  // The second round stores the files that had to wait.
+  for (const name of [...names, ...names]) {
+    if (!unstored.has(name) || seen.has(name) && [...unstored.keys()].some((other) => originalOf(other) === name)) continue;
     const text = files.get(name) ?? null;
     try {
       setKey(PREFIX + name, text);
@@ -142,7 +147,7 @@ function merge(name, unseen) {
 /**
  * Stores texts by name; null removes a file.
  * @param {Record<string, string | null>} writes
- * @param {number} [since] Only for the engine's writes: the revision that the engine had seen. They are not announced back to it.
+ * @param {number} [since] Only for the engine's writes: the revision that the engine had seen. They are not announced back to it, but the page must learn of those to its own files.
  */
 export function write(writes, since) {
   const names = [];
@@ -154,7 +159,7 @@ export function write(writes, since) {
     if (unseen !== undefined && originalOf(name)) stage(name, text);
     if (unseen !== undefined && unseen !== text && !merge(name, unseen)) continue;
     stage(name, text);
-    if (since === undefined || isMissed) names.push(name);
+    if (since === undefined || isMissed || isPageFile(name)) names.push(name);
   }
   if (Object.keys(writes).length) flush();
   for (const name of names) announce(name);
@@ -175,4 +180,6 @@ addEventListener("storage", ({ key }) => {
   if (own && own !== text && !MERGED.includes(name)) merge(name, own);
   announce(name, Boolean(own));
 });
+// A page from the back/forward cache has missed what other pages stored since.
+addEventListener("pageshow", (event) => event.persisted && location.reload());
 addEventListener("beforeunload", (event) => isAtRisk() && event.preventDefault());

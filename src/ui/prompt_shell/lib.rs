@@ -90,7 +90,7 @@ pub use output::{Output, screen_text};
 use programs::{Job, PROGRAMS};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::{LineEditor, MAX_HISTORY_ENTRIES};
-pub use status::{Status, last_job_turn};
+pub use status::{Status, last_job_turn, next_job_turn};
 pub use steps::parse_typed_step;
 pub use typed_command::{kubectl_text, values_of_secret};
 

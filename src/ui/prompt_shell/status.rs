@@ -19,6 +19,11 @@ pub fn last_job_turn(at: SimTime) -> SimTime {
     SimTime::from_nanos(at.as_nanos() - at.as_nanos() % POLL_INTERVAL.as_nanos())
 }
 
+/// The first time after `at` at which background jobs get a turn.
+pub fn next_job_turn(at: SimTime) -> SimTime {
+    last_job_turn(at) + POLL_INTERVAL
+}
+
 /// The state of the workstation, which tells the front end what to do next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {

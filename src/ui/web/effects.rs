@@ -108,6 +108,9 @@ impl BrowserHost {
     /// Replaces a stored file, and grades it if it belongs to the open exercise.
     pub(crate) fn write_and_grade_file(&mut self, name: &str, text: &str) {
         self.grader.clear_if_closed(&self.app);
+        if self.store.text(name) != Some(text) {
+            self.keep_passing_answer(name);
+        }
         self.store.store_with_starter_files(name, text);
         self.grader.on_file_changed(name, &mut self.app, &self.store, true);
     }

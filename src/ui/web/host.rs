@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 
 use crate::frame;
 use crate::grader::IncrementalGrader;
+use crate::labels::Labels;
 use crate::link_limits::STEPS_MAX;
 use crate::own_files::PromptFiles;
 use crate::protocol::{PageCommand, PageInput, PageRequest, StartRequest};
@@ -43,6 +44,8 @@ pub(crate) struct BrowserHost {
     pub(crate) session: Option<OpenSession>,
     /// The files of the dashboard's prompt, as they were last stored.
     pub(crate) prompt_files: PromptFiles,
+    /// The name under which the prompt finds the editor's manifest, while a file of its own has the usual one.
+    pub(crate) typed_alias: Option<String>,
     /// The value of [`App::done`] for a session that is too large to store. It is cleared when the session is
     /// downloaded.
     pub(crate) unstored: Option<[usize; 3]>,
@@ -87,6 +90,7 @@ impl BrowserHost {
             unix_seconds: 0,
             session: None,
             prompt_files: PromptFiles::new(),
+            typed_alias: None,
             unstored: None,
             warned_run: None,
             refused: BTreeSet::new(),
@@ -136,6 +140,9 @@ impl BrowserHost {
             PageRequest::Share => self.show_share_links(),
             PageRequest::Download => self.download_session(),
             PageRequest::Add { files, purpose } => self.add_files(files, purpose),
+            PageRequest::Typed { text, purpose } => self.use_typed_manifest(text, purpose),
+            PageRequest::Unchecked(files) => self.store.unchecked = files,
+            PageRequest::KeepAnswer(name) => self.keep_passing_answer(&name),
             PageRequest::Import(files) => self.import_uploads(files),
             PageRequest::Export => self.check_export(),
             PageRequest::Contents => self.list_contents(),
@@ -155,9 +162,14 @@ impl BrowserHost {
     }
 
     pub(crate) fn list_contents(&mut self) {
-        let (answers, titles) = (self.store.answer_names(), self.session_titles());
-        let starters = self.store.starter_names().into_iter().collect();
-        self.outputs.push(PageCommand::Contents { answers, starters, titles });
+        self.store.load_unchecked();
+        let (labels, sessions) = (Labels::new(&self.store, self.lang()), self.session_titles());
+        let title = |(name, text): (&String, &String)| {
+            let title = sessions[name].as_str().filter(|title| !title.is_empty());
+            (name.clone(), title.map_or_else(|| labels.row(name, text), str::to_owned))
+        };
+        let titles = self.store.files_in("").into_iter().map(title).collect();
+        self.outputs.push(PageCommand::Contents { answers: self.store.answer_names(), titles });
     }
 
     fn handle_input(&mut self, input: PageInput) {

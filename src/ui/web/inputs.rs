@@ -65,6 +65,10 @@ impl BrowserHost {
         if !progress.is_empty() {
             self.import_files(progress);
         }
+        self.use_files(&names, purpose);
+    }
+
+    pub(crate) fn use_files(&mut self, names: &[String], purpose: UploadPurpose) {
         let Some(first) = names.first() else { return };
         let lang = self.lang();
         let has_scenario = names.iter().any(|name| classify_manifest_name(name) == Some(false));
@@ -77,8 +81,8 @@ impl BrowserHost {
                     self.warn(WebMessage::NoRun.text(lang).to_owned());
                 }
             }
-            UploadPurpose::Drop if !waits => self.open_files(&names),
-            UploadPurpose::Open => self.open_files(&names),
+            UploadPurpose::Drop if !waits => self.open_files(names),
+            UploadPurpose::Open => self.open_files(names),
             UploadPurpose::Drop | UploadPurpose::Keep => {
                 self.app.tell(
                     Role::Mark,

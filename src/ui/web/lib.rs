@@ -9,7 +9,7 @@
 //! | `host` `effects` | request dispatch and effect execution |
 //! | `frame` | screen serialization |
 //! | `store` `workspace` `progress` | the copy of the workspace, its names, and learner progress |
-//! | `import` `exam_copies` | merging imported files; choosing and restoring a copy of an exam |
+//! | `import` `labels` | merging imported files, and restoring an exam; the names of files in notices and lists |
 //! | `sessions` `own_files` | the dashboard's stored runs, and its dropped and written files |
 //! | `history` | the prompt's history |
 //! | `grader` | grading, one seed at a time |
@@ -19,13 +19,13 @@
 //! | `texts` | messages |
 
 mod effects;
-mod exam_copies;
 mod frame;
 mod grader;
 mod history;
 mod host;
 mod import;
 mod inputs;
+mod labels;
 mod link;
 mod link_limits;
 mod moments;

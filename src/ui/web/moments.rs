@@ -259,7 +259,7 @@ impl BrowserHost {
     }
 
     /// The link to the open exercise or lesson.
-    fn course_fragment(&self) -> Option<String> {
+    pub(crate) fn course_fragment(&self) -> Option<String> {
         let exercise = self.app.current_exercise_id().map(|id| format!("exercise={id}"));
         exercise.or_else(|| self.app.current_chapter_id().map(|id| format!("lesson={id}")))
     }
@@ -289,18 +289,21 @@ impl BrowserHost {
         self.outputs.push(PageCommand::Address { fragment });
     }
 
+    /// The link to the current moment, or why it would fail to open.
+    pub(crate) fn moment_fragment(&self) -> Result<String, String> {
+        let lang = self.lang();
+        let moment = self.link_to_cursor().map_err(|error| error.text(lang))?;
+        let fragment = moment.to_fragment();
+        link::parse(&fragment, false).map_err(|_| WebMessage::DoesNotFit.text(lang))?;
+        load_linked_run(&moment, lang).map(|_| fragment)
+    }
+
     /// Shows share links for the current state, omitting any that would fail to open.
     pub(crate) fn show_share_links(&mut self) {
-        let lang = self.lang();
         self.app.set_playing(false);
-        let moment = self.link_to_cursor().map_err(|error| error.text(lang).to_owned());
         let embeds_text =
-            moment.as_ref().is_ok_and(|link| link.text.is_some() || !link.steps.is_empty());
-        let fragment = moment.and_then(|moment| {
-            let fragment = moment.to_fragment();
-            link::parse(&fragment, false).map_err(|_| WebMessage::DoesNotFit.text(lang))?;
-            load_linked_run(&moment, lang).map(|_| fragment)
-        });
+            self.link_to_cursor().is_ok_and(|link| link.text.is_some() || !link.steps.is_empty());
+        let fragment = self.moment_fragment();
         let (moment, error) = (fragment.clone().ok(), fragment.err());
         self.outputs.push(PageCommand::Share {
             moment,

@@ -10,10 +10,13 @@ use prova_scenario::yaml::text_prescan::looks_like_manifest;
 use prova_ui_texts::Key as _;
 
 use crate::host::BrowserHost;
-use crate::protocol::PageCommand;
+use crate::protocol::{PageCommand, UploadPurpose};
 use crate::sessions::STORED_BYTES_MAX;
 use crate::texts::WebMessage;
 use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX, stored_path};
+
+/// The manifest that is typed in the page's editor. It is stored outside the folder of the prompt's files.
+pub(crate) const TYPED_MANIFEST: &str = "manifest.yaml";
 
 /// The files that the prompt has written by name, with `None` for a deleted one.
 pub(crate) type PromptFiles = BTreeMap<String, Option<Arc<Vec<u8>>>>;
@@ -21,10 +24,9 @@ pub(crate) type PromptFiles = BTreeMap<String, Option<Arc<Vec<u8>>>>;
 impl BrowserHost {
     /// Makes a file available to the dashboard, and stores it without the secrets of a cluster dump.
     pub(crate) fn add_dropped_file(&mut self, name: &str, bytes: Vec<u8>) {
+        self.typed_alias.take_if(|alias| alias == name);
         self.store.dropped.insert(name.to_owned(), bytes.clone());
         match self.storable_text(name, &bytes) {
-            // The editor's own manifest is stored already.
-            Ok(text) if self.store.text(name) == Some(&text) => {}
             Ok(text) => {
                 self.store.replace_and_keep(&stored_path(DASHBOARD_FOLDER, name), &text);
                 self.update_prompt_copy(name);
@@ -33,6 +35,29 @@ impl BrowserHost {
         }
         // Until the next reload, kubectl sends the file as it came.
         self.store.dropped.insert(name.to_owned(), bytes);
+    }
+
+    /// Runs or applies the editor's manifest. If a dropped or written file has its name, it gets another one.
+    pub(crate) fn use_typed_manifest(&mut self, text: String, purpose: UploadPurpose) {
+        if let Some(alias) =
+            self.typed_alias.take().filter(|alias| !self.prompt_files.contains_key(alias))
+        {
+            self.store.dropped.remove(&alias);
+        }
+        let numbered = (2_u64..).map(|number| format!("manifest-{number}.yaml"));
+        let mut names = std::iter::once(TYPED_MANIFEST.to_owned()).chain(numbered);
+        let is_free = |name: &String| {
+            !self.store.dropped.contains_key(name) && !self.prompt_files.contains_key(name)
+        };
+        let name = names.find(is_free).unwrap_or_default();
+        self.store.store_file_only(TYPED_MANIFEST, &text);
+        if name != TYPED_MANIFEST {
+            self.store.dropped.insert(name.clone(), text.into_bytes());
+            self.typed_alias = Some(name.clone());
+        }
+        self.use_files(&[name], purpose);
+        // The editor has the text already.
+        self.outputs.retain(|output| !matches!(output, PageCommand::Repair { .. }));
     }
 
     /// The text to store for a dropped file, or the reason why it is not stored.

@@ -120,17 +120,15 @@ impl BrowserHost {
         }
     }
 
-    pub(crate) fn import_progress(&mut self, kind: &str, text: &str) -> WebMessage {
+    pub(crate) fn import_progress(&mut self, kind: &str, text: &str) -> Result<(), WebMessage> {
         if NewerFormatVersion::from_text(text, VERSION).is_some() {
-            return WebMessage::NewerVersion;
+            return Err(WebMessage::NewerVersion);
         } else if kind == PROGRESS_FILE {
-            let Some(progress) = parse(kind, text).value else { return WebMessage::Unreadable };
+            let progress = parse(kind, text).value.ok_or(WebMessage::Unreadable)?;
             self.app.merge_progress(&progress);
             self.merge_progress();
         } else {
-            let Some(mut lessons) = LessonProgress::parse(text) else {
-                return WebMessage::Unreadable;
-            };
+            let mut lessons = LessonProgress::parse(text).ok_or(WebMessage::Unreadable)?;
             // An older copy must not overwrite local predictions or their results.
             let mut current = self.app.lessons().clone();
             lessons.last.retain(|_| current.last.is_empty());
@@ -141,6 +139,6 @@ impl BrowserHost {
             self.app.set_lesson_progress(current);
             self.merge_lessons(true);
         }
-        WebMessage::Merged
+        Ok(())
     }
 }

@@ -96,11 +96,20 @@ pub(crate) enum PageRequest {
         files: Vec<Upload>,
         purpose: UploadPurpose,
     },
+    /// Opens the editor's own manifest as a new run, or applies it to the open one.
+    Typed {
+        text: String,
+        purpose: UploadPurpose,
+    },
+    /// The page's drafts and answers in forms, for the `Import`, `Export` or `Contents` that follows.
+    Unchecked(BTreeMap<String, String>),
+    /// The page is about to replace this file of an exercise.
+    KeepAnswer(String),
     /// Merges progress and exercise files into the stored ones.
     Import(Vec<Upload>),
     /// The page has exported the stored files, and asks for a warning if solved exercises no longer pass.
     Export,
-    /// Asks which files of the workspace are answers, and for the titles of its sessions.
+    /// Asks which files of the workspace are answers, and for the titles of all.
     Contents,
     /// Restores one part of a kept copy of an exam, or all of its parts.
     RestoreExam {
@@ -185,14 +194,16 @@ pub(crate) enum PageCommand {
         course_link: Option<String>,
         own_text: bool,
     },
-    /// Describes the workspace, on request and after an import.
+    /// Says that a passing answer was replaced, and is now this kept version.
+    AnswerKept {
+        version: String,
+    },
+    /// Describes the workspace.
     Contents {
         /// The names of the files that `prova grade` reads.
         answers: Vec<String>,
-        /// The names of the starter files that are unchanged.
-        starters: Vec<String>,
-        /// The titles of the sessions, by name.
-        titles: serde_json::Value,
+        /// What a learner calls each file, by name.
+        titles: BTreeMap<String, String>,
     },
     Diagnostics {
         found: Vec<serde_json::Value>,

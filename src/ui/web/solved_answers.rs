@@ -12,7 +12,10 @@ use prova_ui_texts::Lang;
 use serde_json::Value;
 
 use crate::host::BrowserHost;
+use crate::labels::Labels;
+use crate::protocol::PageCommand;
 use crate::texts::WebMessage;
+use crate::workspace::{REPLACED_SUFFIX, exercise_of};
 
 #[derive(Debug, Default)]
 pub(crate) struct SolvedAnswers {
@@ -88,24 +91,57 @@ impl BrowserHost {
         }
     }
 
+    /// Keeps the files of a solved exercise, if they still pass and `name`, one of them, is about to change.
+    pub(crate) fn keep_passing_answer(&mut self, name: &str) {
+        let Some(id) = exercise_of(name) else { return };
+        let record = self.app.progress().exercises.get(id);
+        let Some(record) = record.filter(|record| record.state == ExerciseState::Done) else {
+            return;
+        };
+        let exercise = localized_exercise(id, self.lang()).and_then(|loaded| loaded.value);
+        // An incident's journal only grows.
+        let Some(exercise) = exercise.filter(|exercise| exercise.incident.is_none()) else {
+            return;
+        };
+        let paths = exercise.watched_files();
+        if !paths.iter().any(|path| path == name) {
+            return;
+        }
+        // The first seed is enough, because keeping an answer too many does no harm.
+        let mut check = AnswerRecheck::start(&exercise, &self.store, &record.solved_by);
+        check.advance(&exercise, &self.store);
+        if matches!(check, AnswerRecheck::Fails) {
+            return;
+        }
+        for path in paths {
+            let Some(text) = self.store.user_text(&path).map(str::to_owned) else { continue };
+            let version = self.store.keep_version(&path, REPLACED_SUFFIX, &text);
+            if path == name {
+                self.outputs.push(PageCommand::AnswerKept { version });
+            }
+        }
+    }
+
     /// Finishes all checks, and warns if an export holds a solved exercise that no longer passes, or lacks the
     /// open session.
     pub(crate) fn check_export(&mut self) {
         if self.is_session_too_large() {
             self.offer_session_download();
         }
+        self.record_export();
         self.refresh_solved_answers();
+        let labels = Labels::new(&self.store, self.lang());
         let mut failing = Vec::new();
         for (id, SolvedAnswer { exercise, check, .. }) in &mut self.solved_answers.answers {
             while check.is_pending() {
                 check.advance(exercise, &self.store);
             }
             if matches!(check, AnswerRecheck::Fails) {
-                failing.push(*id);
+                failing.push(labels.task(id));
             }
         }
         if !failing.is_empty() {
-            self.warn(WebMessage::ExportFails.fill(self.lang(), &[("names", failing.join(", "))]));
+            self.warn(WebMessage::ExportFails.fill(self.lang(), &[("names", failing.join("; "))]));
         }
     }
 }

@@ -11,7 +11,9 @@ use prova_dashboard::hosting::FileStore;
 use prova_scenario::source::{ReadError, Sources};
 use prova_scenario::text_encoding::{decode, without_mark};
 
-use crate::workspace::{DASHBOARD_FOLDER, REPLACED_SUFFIX, kept_version_of, user_file_name};
+use crate::workspace::{
+    DASHBOARD_FOLDER, REPLACED_SUFFIX, is_unchecked, kept_version_of, user_file_name,
+};
 
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {
@@ -25,6 +27,10 @@ pub(crate) struct BrowserStore {
     starter_files: BTreeSet<String>,
     /// The files that were dropped or written at the prompt, by their names in the prompt's folder.
     pub(crate) dropped: BTreeMap<String, Vec<u8>>,
+    /// The page's drafts and answers in forms, for the next request that needs them. They change at every key
+    /// press, so `files` has them only during that request.
+    pub(crate) unchecked: BTreeMap<String, String>,
+    has_unchecked_files: bool,
     /// Whether `dropped` follows the stored files of the dashboard.
     is_dashboard: bool,
     /// A run's ID and the file contents that its `apply` steps used. Cluster dumps are redacted, and later
@@ -53,6 +59,13 @@ impl BrowserStore {
                 None => self.dropped.remove(short),
             };
         }
+    }
+
+    /// Adds [`Self::unchecked`] to the files, until the next [`Self::take_writes`].
+    pub(crate) fn load_unchecked(&mut self) {
+        self.unchecked.retain(|name, _| is_unchecked(name));
+        self.files.append(&mut self.unchecked);
+        self.has_unchecked_files = true;
     }
 
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
@@ -146,15 +159,18 @@ impl BrowserStore {
         Some(backup)
     }
 
-    /// Keeps `text` as a version of the file `name`, unless it is kept already. Returns the version's name.
-    pub(crate) fn keep_version(&mut self, name: &str, suffix: &str, text: &str) -> String {
+    /// The name of the kept version of the file `name` that has this text.
+    pub(crate) fn find_version(&self, name: &str, text: &str) -> Option<String> {
         let mut versions = self.files_in(name).into_iter();
         let same =
             versions.find(|(other, kept)| kept_version_of(other) == Some(name) && *kept == text);
-        let version = same.map_or_else(
-            || self.unused_name(&format!("{name}{suffix}"), ""),
-            |kept| kept.0.clone(),
-        );
+        same.map(|(version, _)| version.clone())
+    }
+
+    /// Keeps `text` as a version of the file `name`, unless it is kept already. Returns the version's name.
+    pub(crate) fn keep_version(&mut self, name: &str, suffix: &str, text: &str) -> String {
+        let version = self.find_version(name, text);
+        let version = version.unwrap_or_else(|| self.unused_name(&format!("{name}{suffix}"), ""));
         self.update_cache(&version, Some(text.to_owned()));
         self.changed.insert(version.clone());
         version
@@ -176,7 +192,11 @@ impl BrowserStore {
     /// Takes the pending writes. `None` deletes a file.
     pub(crate) fn take_writes(&mut self) -> BTreeMap<String, Option<String>> {
         let changed = std::mem::take(&mut self.changed).into_iter();
-        changed.map(|name| (name.clone(), self.files.get(&name).cloned())).collect()
+        let writes = changed.map(|name| (name.clone(), self.files.get(&name).cloned())).collect();
+        if std::mem::take(&mut self.has_unchecked_files) {
+            self.files.retain(|name, _| !is_unchecked(name));
+        }
+        writes
     }
 }
 

@@ -106,6 +106,15 @@ prova_ui_texts::texts! {
             tr: "Bu oturum bir bağlantıya sığmıyor. İndirip dosya olarak paylaşın.",
             en: "This session does not fit into a link. Download it and share the file.",
         },
+        TooLargeForDashboard {
+            tr: "Bu koşu tam panele taşınamayacak kadar büyük. İndirip dosyayı panele bırakın.",
+            en: "This run is too large to be taken to the full dashboard. Download it, and drop the file there.",
+        },
+        DashboardFilesKept {
+            tr: "Panelde aynı adlı başka dosyalar vardı; onlar Çalışmam’da saklanıyor: {names}",
+            en: "The dashboard had other files with these names, which are now kept in My work: {names}",
+        },
+        OutputNotStored { tr: "… (çıktının bu kısmı saklanmadı)", en: "… (this part of the output was not stored)" },
         Serve {
             tr: "Tarayıcı port açamaz; gerçek kubectl için Prova'yı kurup `prova serve` çalıştırın. Yerleşik kubectl için: K",
             en: "A page cannot open a port: a real kubectl needs the installed program (`prova serve`). For the built-in kubectl: K",
@@ -121,19 +130,11 @@ prova_ui_texts::texts! {
             tr: "{file} bozuktu. Okunabilen kayıtlar korundu; dosyanın eski hâli: {aside}",
             en: "{file} was damaged. Its readable records were kept; the file as it was: {aside}",
         },
-        Merged { tr: "{file} buradaki ilerlemeyle birleştirildi.", en: "{file} was merged with the progress here." },
+        Merged { tr: "İçe aktarılan ilerleme buradakiyle birleştirildi.", en: "The imported progress was merged with yours." },
         Imported { tr: "İçe aktarılan dosya sayısı: {count}", en: "Files imported: {count}" },
-        ImportPreferred {
-            tr: "İçe aktarılan çalışma daha ileride olduğu için {file} onunla değiştirildi; buradaki dosyanın yeni adı: {aside}",
-            en: "The imported work is further along, so it is now in {file}; the file that was here is {aside}",
-        },
         ExportFails {
             tr: "Şu alıştırmaları daha önce çözmüştünüz, ama dışa aktarılan dosyaları artık geçmiyor: {names}. Öğretmeniniz bu dosyaları notlandıracak; düzeltip yeniden dışa aktarın.",
             en: "You solved these exercises earlier, but their exported files no longer pass: {names}. Your teacher will grade these files, so repair them and export again.",
-        },
-        ImportConflict {
-            tr: "Buradaki {file} farklı olduğu için korundu; içe aktarılan dosyanın adı: {aside}",
-            en: "{file} differs here and was kept; the imported file is {aside}",
         },
         NotImported {
             tr: "{file} bir ilerleme ya da alıştırma dosyası değil; içe aktarılmadı.",

@@ -2,8 +2,6 @@
 //!
 //! `book/theme/workbench/workspace.js` stores the workspace, and lists all of its folders.
 
-use std::collections::BTreeSet;
-
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
 use prova_course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, workspace_path};
 use prova_course::exercise_schema::localized_exercise;
@@ -16,6 +14,11 @@ use serde::Deserialize;
 
 use crate::store::BrowserStore;
 
+/// The folders of unchecked text, which only the page reads: the editor's drafts, and the answers in forms.
+pub(crate) const DRAFTS: &str = ".prova/drafts/";
+pub(crate) const FORM_ANSWERS: &str = ".prova/answers/";
+pub(crate) const FILES_FOLDER: &str = ".prova/files/";
+pub(crate) const RUN_PREFIX: &str = ".prova/workbench-run-";
 /// The folder of the files that were dropped on the dashboard or written at its prompt.
 pub(crate) const DASHBOARD_FOLDER: &str = ".prova/files/dashboard/";
 /// The suffixes of a kept version that was replaced, and of one that came from an import.
@@ -26,7 +29,33 @@ const CHAPTER_EDITS_PREFIX: &str = ".prova/workbench-files-";
 
 /// The folder of the files that all scenes of a chapter share.
 pub(crate) fn files_folder(chapter: &str) -> String {
-    format!(".prova/files/{}/", file_name_for_id(chapter))
+    format!("{FILES_FOLDER}{}/", file_name_for_id(chapter))
+}
+
+/// The name of the stored run of a scene or a task.
+pub(crate) fn run_name(id: &str) -> String {
+    format!("{RUN_PREFIX}{}.json", file_name_for_id(id))
+}
+
+pub(crate) fn is_unchecked(name: &str) -> bool {
+    name.starts_with(DRAFTS) || name.starts_with(FORM_ANSWERS)
+}
+
+/// The ID of the exercise in whose form an unchecked answer was given.
+pub(crate) fn form_answer_of(name: &str) -> Option<&str> {
+    let (id, _) = name.strip_prefix(FORM_ANSWERS)?.split_once('/')?;
+    is_exercise(id).then_some(id)
+}
+
+/// The names and texts of an exercise's starter files, in both languages.
+pub(crate) fn starter_files_of(id: &str) -> Vec<(String, String)> {
+    // A practice incident has no file to edit, and is costly to generate.
+    if !embedded_assets::exercise_ids().contains(&id) {
+        return Vec::new();
+    }
+    let exercises =
+        [Lang::Tr, Lang::En].into_iter().filter_map(|lang| localized_exercise(id, lang)?.value);
+    exercises.flat_map(|exercise| exercise.starter_files()).collect()
 }
 
 pub(crate) fn file_name_for_id(id: &str) -> String {
@@ -124,24 +153,6 @@ impl BrowserStore {
             }
         }
         answers
-    }
-
-    /// The names of the files that are an exercise's starter file, in either language.
-    pub(crate) fn starter_names(&self) -> BTreeSet<String> {
-        let ids: BTreeSet<&str> = self.names().filter_map(|name| exercise_of(name)).collect();
-        let mut names = BTreeSet::new();
-        // A practice incident has no file to edit, and is costly to generate.
-        for id in ids.into_iter().filter(|id| embedded_assets::exercise_ids().contains(id)) {
-            for lang in [Lang::Tr, Lang::En] {
-                let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
-                for (name, text) in exercise.iter().flat_map(Exercise::starter_files) {
-                    if self.text(&name) == Some(&text) {
-                        names.insert(name);
-                    }
-                }
-            }
-        }
-        names
     }
 
     fn is_graded(&self, exercise: &Exercise, name: &str) -> bool {

@@ -83,9 +83,9 @@ for (const code of all("main :is(p, li, td, pre) > code")) {
     return [WHOLE.test(command) && !PLACEHOLDER.test(command) && runButton(command, () => run(scene, command)), line];
   }));
   // The command and its button look like one control. Selecting its text must not run it.
-  code.onclick = ({ target }) => {
+  code.onclick = ({ target, detail }) => {
     const [control] = all(".run", code);
-    if (!control || isListing || target !== code || getSelection()?.toString()) return;
+    if (!control || isListing || detail > 1 || target !== code || getSelection()?.toString()) return;
     // An interactive command takes the focus from its button.
     control.focus();
     control.click();

@@ -4,6 +4,7 @@ import { emit, on, send, state } from "../engine.js";
 import { keepInHistory } from "../memory.js";
 import { bench, isVisible, phone, present, selectTab } from "../panel/panel.js";
 import { chapter } from "../progress.js";
+import { DRAFTS, textsIn } from "../workspace.js";
 
 export const scenes = all("main [data-run], main figure.sekil");
 const figures = all("main figure.sekil");
@@ -169,7 +170,7 @@ export async function pressFirstButton(node) {
 export async function run(scene, text, own = false) {
   pending.commands++;
   // Queued together, so that no other scene can open between them while the engine starts.
-  await Promise.all([show(scene ?? current, "shell"), send({ do: "run", text, own })]);
+  await Promise.all([show(scene ?? current, "shell"), send({ do: "run", text, own, drafts: textsIn(DRAFTS) })]);
   pending.commands--;
 }
 

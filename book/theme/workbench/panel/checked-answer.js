@@ -1,13 +1,12 @@
-// The shell and the cluster of an exercise have the checked answer, not the editor's draft. Says so, and keeps a passing answer that a command replaces.
+// The shell and the cluster of an exercise have the checked answer, not the editor's draft. Says so, and where a passing answer is that was replaced.
 import { find, make, say } from "../dom.js";
 import { on, state } from "../engine.js";
 import { announce } from "./kept.js";
-import { DRAFTS, files, keep, namesIn, originalOf, watch } from "../workspace.js";
-import { draftOf, textOf } from "../versions.js";
+import { notify } from "./notices.js";
+import { DRAFTS, watch } from "../workspace.js";
+import { textOf } from "../versions.js";
 
 const reminder = make("div", { id: "unchecked", role: "status", hidden: true });
-/** The texts with which the open exercise has passed, by path. @type {Map<string, string>} */
-const passing = new Map();
 const answerFiles = () => (state.exercise?.form === "files" ? state.files ?? [] : []).filter((file) => !file.readonly);
 
 function drawReminder() {
@@ -16,30 +15,14 @@ function drawReminder() {
   say(reminder, `${edited.join(", ")}: {{değişiklikleriniz kabuğa ve kümeye ancak denetlediğinizde yansır.|the shell and the cluster get your changes when you check them.}}`);
 }
 
-function keepReplacedAnswers() {
-  for (const { path, text } of answerFiles()) {
-    const passed = passing.get(path) ?? text;
-    if (passed === text) continue;
-    // A check hands in the draft, and an import or Start over keeps the old text itself.
-    const isKept = namesIn(path).some((name) => originalOf(name) === path && files.get(name) === passed);
-    if (!isKept && draftOf(path)?.text !== text) announce(keep(path, passed));
-  }
-}
-
-function follow() {
-  keepReplacedAnswers();
-  passing.clear();
-  if (state.exercise?.verdict?.status === "passed") for (const { path, text } of answerFiles()) passing.set(path, text);
-  drawReminder();
+/** @param {Page.Events["answer_kept"]} event */
+function announceKeptAnswer({ version }) {
+  if (state.exercise?.form === "files") announce(version);
+  else notify(false, make("p", {}, "{{Geçen yanıtınız, Çalışmam’da saklanan sürümler arasında duruyor.|Your answer that passed is in My work, among the kept versions.}}"));
 }
 
 find("#panes").prepend(reminder);
-on("files", follow);
-on("exercise", follow);
-watch({
-  onChange({ name }) {
-    // The engine's own writes are not announced, so this one came from another tab or from Restore.
-    passing.delete(name);
-    if (name.startsWith(DRAFTS)) drawReminder();
-  },
-});
+on("files", drawReminder);
+on("exercise", drawReminder);
+on("answer_kept", announceKeptAnswer);
+watch({ onChange: ({ name }) => name.startsWith(DRAFTS) && drawReminder() });

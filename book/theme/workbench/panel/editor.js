@@ -158,11 +158,9 @@ async function draw() {
 const refresh = debounced(0, () => draw().catch((error) => emit("failure", error.message)));
 on("files", refresh);
 on("file", refresh);
-on("layout", () => {
-  // The shell and the picture work on what the student sees in the editor. Saving an answer grades it, so that waits for a check.
-  if (bench.dataset.tab !== "editor" && !isGraded()) saveDrafts();
-  refresh();
-});
+// The shell and the picture work on what the student sees in the editor. Saving an answer grades it, so that waits for a check.
+for (const topic of /** @type {const} */ (["layout", "place"])) on(topic, () => bench.dataset.tab !== "editor" && !isGraded() && saveDrafts());
+on("layout", refresh);
 watch({ onChange: ({ name }) => (name.startsWith(DRAFTS) || originalOf(name)) && refresh() });
 // Another tab may have discarded the stored copy.
 addEventListener("pagehide", () => keepEdit(awaited));

@@ -1,14 +1,17 @@
 // The workbench's menu: share a link, open the dashboard, fill the screen.
-import { button, find, make, say } from "../dom.js";
-import { send, warn } from "../engine.js";
+import { button, find, make, prose, say } from "../dom.js";
+import { download } from "../download.js";
+import { on, send, state } from "../engine.js";
 import { notify } from "./notices.js";
 
-const share = async () => (await send({ do: "share" }))?.events.find((event) => event.do === "share");
+const downloadRun = () => button("{{Koşuyu indir|Download the run}}", () => send({ do: "download" }));
+
+on("download", ({ name, text }) => download(name, text));
 
 find("#share").onclick = async () => {
-  const shared = await share();
+  const shared = (await send({ do: "share" }))?.events.find((event) => event.do === "share");
   const fragment = shared?.moment ?? shared?.place;
-  if (!fragment) return shared?.why && warn(shared.why);
+  if (!fragment) return shared?.why && notify(true, make("p", {}, ...prose(shared.why)), state.player && downloadRun());
   const link = make("input", { type: "text", readOnly: true, ariaLabel: "{{Bağlantı|Link}}", value: new URL(`workbench.html#${fragment}`, location.href).href });
   const copy = button("{{Kopyala|Copy}}", () => {
     link.select();
@@ -24,8 +27,11 @@ find("#share").onclick = async () => {
 
 find("#expert").onclick = async (event) => {
   event.preventDefault();
-  const shared = await share();
-  location.assign(`dashboard.html#${shared?.moment ?? shared?.place ?? "home"}`);
+  const answer = state.player || state.exercise ? (await send({ do: "hand_over" }))?.events.find((own) => own.do === "hand_over") : null;
+  const { fragment = "home", note } = answer ?? {};
+  const open = () => location.assign(`dashboard.html#${fragment}`);
+  if (note) notify(!fragment, make("p", {}, note), fragment ? button("{{Paneli aç|Open the dashboard}}", open, "due") : downloadRun());
+  else open();
 };
 
 if (document.fullscreenEnabled) {

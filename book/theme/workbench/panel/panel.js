@@ -48,19 +48,10 @@ export function setPrimary(label, act) {
   next.onclick = () => void act?.();
 }
 
-for (const tab of tabs) {
-  tab.onclick = () => selectTab(tab.dataset.tab ?? "");
-  tab.onkeydown = ({ key }) => {
-    const step = { ArrowRight: 1, ArrowLeft: -1 }[key];
-    const shown = tabs.filter((own) => !own.hidden);
-    const next = step ? shown.at((shown.indexOf(tab) + step) % shown.length) : null;
-    next?.click();
-    next?.focus();
-  };
-}
-// The first click of a double click changes what such a button does, so the second would undo it.
+for (const tab of tabs) tab.onclick = () => selectTab(tab.dataset.tab ?? "");
+// The first click of a double click changes what such a button does, so the second would undo it. Or it would run the commands twice.
 addEventListener("click", (event) => {
-  const isToggle = event.target instanceof Element && event.target.closest("#breaks, .breaks, .watch");
+  const isToggle = event.target instanceof Element && event.target.closest("#breaks, .breaks, .watch, .run, :is(.komutlar, .dosya) .button");
   if (isToggle && event.detail > 1) event.stopPropagation();
 }, true);
 find("#sheet").onclick = () => setSheet(!isSheetOpen());
@@ -75,7 +66,3 @@ addEventListener("keydown", ({ key }) => key === "F2" && document.documentElemen
 phone.addEventListener("change", () => setSheet(false));
 
 drawer?.addEventListener("toggle", () => drawer.matches("[open]") && find("ul", drawer).scrollTo(0, find("[aria-current]", drawer).offsetTop - innerHeight / 2));
-for (const menu of all(".bench #bolumler, #menu")) {
-  addEventListener("click", (event) => event.composedPath().includes(find("summary", menu)) || menu.removeAttribute("open"));
-  addEventListener("keydown", ({ key }) => key === "Escape" && menu.removeAttribute("open"));
-}

@@ -6,15 +6,15 @@ import { dismiss, notify } from "./notices.js";
 import { DRAFTS, files, keep, originalOf, write } from "../workspace.js";
 import { draftOf, keepDraft, restore, setAside } from "../versions.js";
 
-const key = () => `undo/${state.place?.id}`;
-/** The resets of the open scene or task whose versions are still kept, oldest first. @returns {Page.Reset[]} */
-const resets = () => (recall(key()) ?? []).filter((/** @type {Page.Reset} */ { versions, drafts }) => [...versions, ...drafts].some((name) => files.has(name)));
+const keyOf = (place = state.place?.id) => `undo/${place}`;
+/** The resets of a scene or a task whose versions are still kept, oldest first. @returns {Page.Reset[]} */
+const resets = (place = state.place?.id) => (recall(keyOf(place)) ?? []).filter((/** @type {Page.Reset} */ { versions, drafts }) => [...versions, ...drafts].some((name) => files.has(name)));
 
 export const canUndoReset = () => resets().length > 0;
 
 async function reset() {
   dismiss();
-  const [id, earlier] = [state.exercise?.id, resets()];
+  const [id, place, earlier] = [state.exercise?.id, state.place?.id, resets()];
   const response = await send({ do: "reset" });
   if (!response || response.events.some((event) => event.do === "message" && event.bad)) return;
   /** @type {Page.Reset} */
@@ -23,20 +23,21 @@ async function reset() {
   for (const name of id ? uncheckedIn(id) : []) (name.startsWith(DRAFTS) ? record.drafts : record.versions).push(setAside(name) ?? "");
   if (id) remember(`verdict/${id}`, null);
   if (record.versions.length + record.drafts.length) {
-    remember(key(), [...earlier, record]);
-    notify(false, make("p", {}, "{{Baştan başladınız. Önceki çalışmanız saklanıyor.|You have started over. Your earlier work is kept.}}"), button("{{Geri al|Undo}}", undoReset));
+    remember(keyOf(place), [...earlier, record]);
+    notify(false, make("p", {}, "{{Baştan başladınız. Önceki çalışmanız saklanıyor.|You have started over. Your earlier work is kept.}}"), button("{{Geri al|Undo}}", () => undoReset(place)));
   }
   emit("layout", null);
 }
 
-export async function undoReset() {
+/** The reader may have scrolled on to another scene since the reset. */
+export async function undoReset(place = state.place?.id) {
   dismiss();
-  const earlier = resets();
+  const earlier = resets(place);
   const { versions = [], drafts = [] } = earlier.pop() ?? {};
-  // The exam refuses its part once the time is up, and then nothing else comes back either.
+  // The exam refuses its part once the time is up or a new repair passes, and then nothing else comes back either.
   const exam = versions.find((name) => name.startsWith("exam-"));
   if (exam) await send({ do: "restore_exam", name: exam, part: state.exam?.part });
-  if (exam && state.exam?.over) return;
+  if (exam && files.has(exam)) return;
   for (const version of versions) if (version !== exam) restore(version);
   await send({ do: "layout" });
   for (const version of drafts) {
@@ -47,7 +48,8 @@ export async function undoReset() {
     keepDraft(file, text);
     write({ [version]: null });
   }
-  remember(key(), earlier.length ? earlier : null);
+  remember(keyOf(place), earlier.length ? earlier : null);
+  if (place !== state.place?.id) notify(false, make("p", {}, "{{Baştan başlattığınız sahnedeki çalışmanız geri geldi.|Your work is back in the scene that you had reset.}}"));
   emit("layout", null);
 }
 

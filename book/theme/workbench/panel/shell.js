@@ -71,6 +71,11 @@ on("terminal", (data) => {
 on("player", () => type(""));
 on("player", (player) => find("#shell").classList.toggle("running", Boolean(player?.running)));
 addEventListener("beforeunload", (event) => unentered && event.preventDefault());
+// Past the end of the output, the wheel would scroll the lesson to another scene, which has another shell.
+pane.addEventListener("wheel", (event) => {
+  const isVertical = !event.ctrlKey && !event.shiftKey && Math.abs(event.deltaY) > Math.abs(event.deltaX);
+  if (isVertical && document.documentElement.matches(".bench")) event.preventDefault();
+}, { passive: false });
 // The arrow keys also click a tab, and must stay among the tabs.
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
 

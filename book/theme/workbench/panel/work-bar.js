@@ -1,12 +1,13 @@
 // Leads to Export, Import and the list of the workspace, and says when storing fails or two tabs have collided.
 import {} from "./insets.js";
+import {} from "./keys.js";
 import { all, button, find, load, make } from "../dom.js";
 import { emit, on } from "../engine.js";
 import { addNotice, notify } from "./notices.js";
-import { isAtRisk, watch } from "../workspace.js";
+import { isAtRisk, originalOf, watch } from "../workspace.js";
 
 /** @param {Parameters<typeof Prova.myWork>[0]} action */
-const useWork = (action) => load("my-work.js").then(() => Prova.myWork(action)).catch((error) => emit("failure", error.message));
+export const useWork = (action) => load("my-work.js").then(() => Prova.myWork(action)).catch((error) => emit("failure", error.message));
 const openWork = () => button("{{Çalışmam|My work}}…", () => useWork("list"));
 
 /** @type {HTMLElement} */
@@ -24,7 +25,7 @@ function showRisk() {
 showRisk();
 watch({
   onStored: showRisk,
-  onConflict: (version) => notify(false, make("p", {}, `{{Bunu başka bir sekme de değiştirdi. Öteki metin saklanan sürümler arasında|Another tab changed this too. The other text is among the kept versions}}: ${version.split("/").pop()}`), openWork()),
+  onConflict: (version) => notify(false, make("p", {}, `{{Bunu başka bir sekme de değiştirdi. Öteki metin saklanan sürümler arasında|Another tab changed this too. The other text is among the kept versions}}: ${(originalOf(version) ?? version).split("/").pop()}`), openWork()),
 });
 on("file_not_stored", ({ text }) => addNotice(make("p", {}, text)).classList.add("bad"));
 find("#my-work").onclick = () => useWork("list");

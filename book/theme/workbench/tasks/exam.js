@@ -1,6 +1,5 @@
 // An exam: its code, its parts, the time left, and the file to hand in.
 import { button, find, make, redraw, reveal, say } from "../dom.js";
-import { download } from "../download.js";
 import { emit, on, send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 import { setSheet } from "../panel/panel.js";
@@ -8,6 +7,7 @@ import { files, namesIn, originalOf } from "../workspace.js";
 
 const codeField = () => /** @type {HTMLInputElement} */ (find("[name=code]"));
 const clock = make("span", { className: "badge", role: "timer" });
+const benchClock = make("div", { id: "time-left" });
 let timer = 0;
 /** The file that was last downloaded. @type {{ name: string, text: string } | null} */
 let downloaded = null;
@@ -48,9 +48,10 @@ export const handIn = () => send({ do: "hand_in" });
 function showTime() {
   clearTimeout(timer);
   const { deadline, over } = state.exam ?? {};
-  if (over || !deadline) return say(clock, over ? "{{Sınav bitti|The exam is over}}" : "");
+  const show = (/** @type {string} */ text) => [clock, benchClock].forEach((node) => say(node, text));
+  if (over || !deadline) return show(over ? "{{Sınav bitti|The exam is over}}" : "");
   const seconds = Math.max(0, Math.ceil((deadline - Date.now()) / 1000));
-  say(clock, `{{Kalan süre|Time left}} ${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`);
+  show(`{{Kalan süre|Time left}} ${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`);
   timer = setTimeout(showTime, 1000);
 }
 
@@ -94,7 +95,6 @@ function drawParts() {
 for (const name of /** @type {const} */ (["exam", "exercise"])) on(name, () => queueMicrotask(drawParts));
 
 on("download", ({ name, text }) => {
-  download(name, text);
   if (name !== state.exam?.file) return;
   downloaded = { name, text };
   setSheet(false);
@@ -104,6 +104,7 @@ on("download", ({ name, text }) => {
 on("terminal", () => downloaded && drawReceipt());
 
 if (find("#start").dataset.page === "exam") {
+  find("#panes").before(benchClock);
   codeField().addEventListener("input", () => offerExam(codeField().value));
   // An import may bring an exam.
   on("message", () => {

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use crate::ui_texts::Lang;
 
-use super::theme_bundle::{compact_script, link};
+use super::theme_bundle::{after_storage, compact_script, link};
 
 /// The chapters load this script too, so it counts towards their size limit.
 const ENGINE_LOADER: &str = "engine-loader.js";
@@ -37,7 +37,8 @@ pub(crate) fn page_files(lang: Lang, engine: Option<&str>) -> Vec<(String, Strin
             ENGINE_LOADER => compact_script(theme_file(name)),
             SHARED_MODULES => {
                 let read = |file: &Path| Ok(theme_file(file).to_owned());
-                link(&Path::new("workbench").join(name), &[], &read, lang).unwrap_or_default()
+                let script = link(&Path::new("workbench").join(name), &[], &read, lang);
+                after_storage(&script.unwrap_or_default())
             }
             _ => theme_file(name).to_owned(),
         };

@@ -29,6 +29,16 @@ const ENGLISH_NAMES: &[&str] = &[
 
 const SKIPPED_ELEMENTS: &[&str] = &["pre", "script", "style", "svg", "title"];
 
+/// The start tags of what a page hides until the reader has answered a prediction or a quiz.
+const HIDDEN_ANSWERS: [&str; 4] =
+    ["details class=\"yanit\"", "details", "ol class=\"sozler\"", "p class=\"sonuc\""];
+/// Begins each line of a hidden answer in the search's text. The search finds such a line, but does not quote it.
+const ANSWER_MARK: char = '\t';
+
+fn is_hidden_answer(tag: &str) -> bool {
+    HIDDEN_ANSWERS.contains(&tag.split(" data-").next().unwrap_or(tag))
+}
+
 /// Adds `lang="en"` markup to the English words in the `<main>` element.
 pub fn mark_english_words(page: &str) -> String {
     let Some(start) = page.find("<main") else { return page.to_owned() };
@@ -164,6 +174,8 @@ pub fn extract_page_sections(page: &str) -> Vec<[String; 3]> {
 /// Extracts the prose from HTML.
 fn html_to_text(html: &str) -> String {
     let (mut out, mut skip_depth, mut in_listing) = (String::new(), 0_usize, false);
+    // The name of the element that hides the present text, once for each level at which it is open.
+    let mut hiding: Vec<&str> = Vec::new();
     for (number, part) in html.split('<').enumerate() {
         let (tag, text) =
             if number == 0 { ("", part) } else { part.split_once('>').unwrap_or((part, "")) };
@@ -175,16 +187,31 @@ fn html_to_text(html: &str) -> String {
             skip_depth =
                 if tag.starts_with('/') { skip_depth.saturating_sub(1) } else { skip_depth + 1 };
         }
+        let was_hidden = !hiding.is_empty();
+        if hiding.last() == Some(&name) && tag.starts_with('/') {
+            hiding.pop();
+        } else if hiding.last().map_or_else(|| is_hidden_answer(tag), |open| *open == name) {
+            hiding.push(name);
+        }
         if skip_depth == 0 {
+            let line_break =
+                if hiding.is_empty() { "\n".to_owned() } else { format!("\n{ANSWER_MARK}") };
             // A sentence does not span block elements.
-            if matches!(name, "p" | "li" | "td" | "th" | "label" | "div" | "pre" | "summary") {
-                out.push('\n');
+            let is_block =
+                matches!(name, "p" | "li" | "td" | "th" | "label" | "div" | "pre" | "summary");
+            if is_block || was_hidden == hiding.is_empty() {
+                out.push_str(&line_break);
             }
-            out.push_str(&text.replace('\n', if in_listing { "\n" } else { " " }));
+            let text = text.replace(ANSWER_MARK, " ");
+            out.push_str(&text.replace('\n', if in_listing { &line_break } else { " " }));
         }
     }
-    let lines = out.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "));
-    let lines: Vec<String> = lines.filter(|line| !line.is_empty()).collect();
+    let squeeze = |line: &str| {
+        let words = line.split_whitespace().collect::<Vec<_>>().join(" ");
+        if line.starts_with(ANSWER_MARK) { format!("{ANSWER_MARK}{words}") } else { words }
+    };
+    let lines: Vec<String> =
+        out.lines().filter(|line| !line.trim().is_empty()).map(squeeze).collect();
     let plain = lines.join("\n");
     [("&quot;", "\""), ("&lt;", "<"), ("&gt;", ">"), ("&#39;", "'"), ("&amp;", "&")]
         .iter()
@@ -217,6 +244,16 @@ mod tests {
         let found = extract_page_sections(page);
         assert_eq!(found[0], ["", "", "Bir & iki."]);
         assert_eq!(found[1], ["b", "B", "Üç dört"]);
+    }
+
+    #[test]
+    fn the_lines_of_a_hidden_answer_are_marked() {
+        let page = "<main><h1>A</h1><p>Ask</p><details class=\"yanit\" data-sahne=\"a\"><p>One</p><details>Two</details>\
+                    <p>Three</p></details>Shown<ol class=\"sozler\"><li>Four</li></ol><details class=\"eski-notlar\">Note</details></main>";
+        assert_eq!(
+            extract_page_sections(page)[0][2],
+            "Ask\n\tOne\n\tTwo\n\tThree\nShown\n\tFour\nNote"
+        );
     }
 
     #[test]

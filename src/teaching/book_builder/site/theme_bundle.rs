@@ -33,6 +33,14 @@ const ENTRY_POINTS: [EntryPoint; 9] = [
     EntryPoint { name: "migration.js", after: &[] },
 ];
 
+/// These scripts provide the storage for which the others wait.
+const STORAGE_SCRIPTS: [&str; 2] = ["shared-storage.js", "storage-frame.js"];
+
+/// Makes a script wait until the page's storage is ready.
+pub(super) fn after_storage(script: &str) -> String {
+    format!("Prova.run(()=>{{{script}}})")
+}
+
 /// Writes one script for each entry point of the theme in `from`.
 pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()> {
     let folder = from.join("workbench");
@@ -40,14 +48,18 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
     if !folder.is_dir() {
         return Ok(());
     }
+    let read = |file: &Path| {
+        std::fs::read_to_string(file)
+            .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))
+    };
     for EntryPoint { name, after } in ENTRY_POINTS {
-        let read = |file: &Path| {
-            std::fs::read_to_string(file)
-                .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))
-        };
-        std::fs::write(to.join(name), link(&folder.join(name), after, &read, lang)?)?;
+        let script = link(&folder.join(name), after, &read, lang)?;
+        std::fs::write(to.join(name), after_storage(&script))?;
     }
-    Ok(())
+    for name in STORAGE_SCRIPTS {
+        std::fs::write(to.join(name), link(&folder.join(name), &[], &read, lang)?)?;
+    }
+    std::fs::write(to.join("storage.html"), read(&from.join("storage.html"))?)
 }
 
 type ReadModule<'r> = &'r dyn Fn(&Path) -> io::Result<String>;

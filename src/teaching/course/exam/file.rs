@@ -29,6 +29,8 @@ pub struct ExamFile {
     saved: u64,
     /// When a write was last recorded, or a part was reset. Invariant: this is not later than `saved`.
     changed: u64,
+    /// For each part, when it last got a write or an `exec`, or was reset. Invariant: none is later than `saved`.
+    written: Vec<u64>,
     /// Set once the time is up, so that setting the clock back does not reopen the exam.
     is_closed: bool,
     /// A hash of the selected causes. It detects that a cause has changed since the exam began, which could
@@ -56,6 +58,9 @@ struct StoredExam {
     /// Absent if it equals `saved`. The checksum leaves it out, so that earlier releases can read the file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     changed: Option<u64>,
+    /// Absent if each equals `changed`. The checksum leaves it out too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    written: Option<Vec<u64>>,
     closed: bool,
     incidents: String,
     /// The lines of each journal.
@@ -77,6 +82,7 @@ impl ExamFile {
             started: now,
             saved: now,
             changed: now,
+            written: vec![now; code.part_count()],
             is_closed: false,
             incidents,
             journals,
@@ -93,11 +99,17 @@ impl ExamFile {
             Some(_) | None => return Err(ExamError::NotAnExamFile),
         }
         let stored = StoredExam::deserialize(value).map_err(|_| ExamError::Edited)?;
+        let changed = stored.changed.unwrap_or(stored.saved).min(stored.saved);
+        let written = |part: usize| {
+            let time = stored.written.as_ref().and_then(|times| times.get(part));
+            time.map_or(changed, |time| stored.saved.min(*time))
+        };
         let file = ExamFile {
             code: ExamCode::parse(&stored.code)?,
             started: stored.started,
             saved: stored.saved,
-            changed: stored.changed.unwrap_or(stored.saved).min(stored.saved),
+            changed,
+            written: (0..stored.parts.len()).map(written).collect(),
             is_closed: stored.closed,
             incidents: stored.incidents,
             journals: stored.parts.iter().map(|lines| lines.join("\n")).collect(),
@@ -109,12 +121,14 @@ impl ExamFile {
 
     pub fn to_text(&self) -> String {
         let lines = |journal: &String| journal.split('\n').map(str::to_owned).collect();
+        let has_own_times = self.written.iter().any(|time| *time != self.changed);
         let stored = StoredExam {
             schema: SCHEMA.to_owned(),
             code: self.code.to_string(),
             started: self.started,
             saved: self.saved,
             changed: (self.changed != self.saved).then_some(self.changed),
+            written: has_own_times.then(|| self.written.clone()),
             closed: self.is_closed,
             incidents: self.incidents.clone(),
             parts: self.journals.iter().map(lines).collect(),
@@ -126,7 +140,7 @@ impl ExamFile {
     /// A checksum that detects corruption and manual edits. It is not a signature, because a program on the
     /// student's machine cannot keep a key secret from the student.
     fn checksum(&self) -> String {
-        let ExamFile { code, started, saved, changed: _, is_closed, incidents, journals } = self;
+        let ExamFile { code, started, saved, is_closed, incidents, journals, .. } = self;
         let header = format!("file {code} {started} {saved} {is_closed} {incidents}");
         let fields: Vec<&str> = [&header].into_iter().chain(journals).map(String::as_str).collect();
         format!("{:032x}", hash_fields(&fields))
@@ -163,9 +177,61 @@ impl ExamFile {
         }
     }
 
+    /// When a part last got a write or an `exec`, or was reset.
+    pub fn written(&self, part: usize) -> u64 {
+        self.written.get(part).copied().unwrap_or(self.changed)
+    }
+
+    /// Whether the journals of both files are about the same incidents.
+    pub fn is_same_exam(&self, other: &ExamFile) -> bool {
+        self.code == other.code && self.incidents == other.incidents
+    }
+
+    /// A copy in which only these parts have their journals.
+    pub fn with_only_parts(&self, parts: &[usize]) -> ExamFile {
+        let mut copy = self.clone();
+        for (part, journal) in copy.journals.iter_mut().enumerate() {
+            if !parts.contains(&part) {
+                journal.clear();
+            }
+        }
+        copy
+    }
+
+    /// A copy on the clock that started first, its own or that of `other`. It lacks the parts that were written
+    /// after that clock's end.
+    pub fn on_earlier_clock(&self, other: &ExamFile) -> ExamFile {
+        let first = if other.started <= self.started { other } else { self };
+        let end = first.deadline().unwrap_or(u64::MAX);
+        let in_time = (0..self.journals.len()).filter(|part| self.written(*part) <= end);
+        let mut copy = self.with_only_parts(&Vec::from_iter(in_time));
+        copy.started = first.started;
+        copy.is_closed |= first.is_closed || self.saved > end;
+        // A later time of the other file may come from a computer whose clock is wrong, so it closes nothing.
+        let saved = if other.saved <= end { self.saved.max(other.saved) } else { self.saved };
+        copy.saved = saved.min(end);
+        copy.changed = copy.changed.min(end);
+        copy.written.iter_mut().for_each(|time| *time = end.min(*time));
+        copy
+    }
+
+    /// Takes a part from a copy that [`Self::on_earlier_clock`] has put on the same clock.
+    pub fn take_part(&mut self, part: usize, other: &ExamFile) {
+        if let Some((journal, time)) = self.journals.get_mut(part).zip(self.written.get_mut(part)) {
+            other.journal(part).clone_into(journal);
+            *time = other.written(part);
+            self.changed = self.changed.max(*time);
+            self.saved = self.saved.max(*time);
+        }
+    }
+
+    fn deadline(&self) -> Option<u64> {
+        Some(self.started.saturating_add(self.code.minutes()? * 60))
+    }
+
     /// The remaining time in seconds, or `None` if there is no time limit.
     pub fn seconds_left(&self, now: u64) -> Option<u64> {
-        let deadline = self.started.saturating_add(self.code.minutes()? * 60);
+        let deadline = self.deadline()?;
         Some(if self.is_closed { 0 } else { deadline.saturating_sub(now.max(self.saved)) })
     }
 
@@ -200,8 +266,12 @@ impl ExamFile {
         let stored = self.journals.get_mut(part).ok_or(ExamError::NoSuchPart { count })?;
         if stored != journal {
             self.saved = self.saved.max(now);
-            if !review::adds_only_reads(stored, journal) {
+            let is_write = !review::adds_only_reads(stored, journal);
+            if is_write {
                 self.changed = self.saved;
+            }
+            if is_write || review::adds_exec(stored, journal) {
+                self.written[part] = self.saved;
             }
             journal.clone_into(stored);
         }

@@ -39,7 +39,7 @@ use effects::{Reason, Replay, Replays, Selection};
 pub(crate) use outage::find_own_outage;
 pub use report::{Effect, ReviewText};
 pub(crate) use work::has_work;
-pub use work::{adds_exec, adds_only_reads, count_writes};
+pub use work::{adds_exec, adds_only_reads, continues_journal, count_writes};
 
 /// The file to which `retry` backs up the last journal that solved the incident.
 pub const SOLVED_FILE: &str = "journal.solved.txt";

@@ -67,6 +67,14 @@ pub fn adds_exec(old: &str, new: &str) -> bool {
     count(new) > count(old) && adds_only_reads(old, new)
 }
 
+/// Whether the journal `new` begins with all that `old` did to the cluster: its lines up to its last write or `exec`.
+pub fn continues_journal(new: &str, old: &str) -> bool {
+    let old_lines = Vec::from_iter(journal_lines(old));
+    let last = old_lines.iter().rposition(|line| line.contains("/exec?") || may_write(line));
+    let count = last.map_or(0, |index| index + 1);
+    journal_lines(new).take(count).eq(old_lines.into_iter().take(count))
+}
+
 /// A journal's lines, without comments and blank lines.
 fn journal_lines(journal: &str) -> impl Iterator<Item = &str> {
     let lines = journal.lines().map(str::trim);

@@ -123,7 +123,10 @@ fn import_does_not_overwrite_existing_files() {
     page.send(json!({"import": [upload_json(&format!("work/{FILE}"), "theirs"), upload_json("a.txt", "")]}));
     assert_eq!([&page.files[FILE], &page.files[&format!("{FILE}.gelen")]], ["mine", "theirs"]);
     let message = page.read_message_text();
-    assert!(message.contains("was kept") && message.contains("a.txt is neither"), "{message}");
+    assert!(
+        message.contains("yours here stays: 09-a") && message.contains("a.txt is neither"),
+        "{message}"
+    );
 }
 
 #[test]
@@ -207,6 +210,26 @@ fn exported_editor_manifest_can_be_imported() {
 }
 
 #[test]
+fn the_typed_manifest_and_a_file_of_its_name_stay_apart() {
+    let named = |name: &str| MANIFEST.replace("name: mine", &format!("name: {name}"));
+    let drop =
+        json!({"add": {"files": [upload_json("manifest.yaml", &named("own"))], "purpose": "keep"}});
+    let write =
+        json!({"input": {"paste": format!("cat > manifest.yaml <<E\n{}E\n", named("own"))}});
+    for request in [drop, write] {
+        let mut page = TestPage::open("scenario=first-pod&at=20s");
+        page.press_button("kubectl");
+        page.send(request);
+        page.send(json!({"typed": {"text": named("typed"), "purpose": "apply"}}));
+        assert!(page.screen().contains("pod/typed created"), "{}", page.screen());
+        page.enter_line("apply -f manifest.yaml");
+        assert!(page.screen().contains("pod/own created"), "{}", page.screen());
+        assert_eq!(page.files["manifest.yaml"], named("typed"));
+        assert_eq!(page.files[".prova/files/dashboard/manifest.yaml"], named("own"));
+    }
+}
+
+#[test]
 fn only_an_exercise_with_files_offers_the_editor() {
     for (id, is_editable) in [("01-a", true), ("01-b", false), ("03-x", false)] {
         let page = TestPage::open(&format!("exercise={id}"));
@@ -269,7 +292,7 @@ fn an_export_warns_only_of_a_solved_exercise_that_no_longer_passes() {
         page.send(json!({"save": {"name": ANSWER, "text": text}}));
         page.outputs.clear();
         page.send(json!("export"));
-        assert_eq!(json!(page.outputs).to_string().contains(QUESTIONS), is_failing, "{text}");
+        assert_eq!(json!(page.outputs).to_string().contains("01-b "), is_failing, "{text}");
     }
 }
 
@@ -277,18 +300,20 @@ fn an_export_warns_only_of_a_solved_exercise_that_no_longer_passes() {
 fn an_import_prefers_the_answer_that_passes_and_keeps_the_other() {
     let right = exercise_file(QUESTIONS, "solution.ron");
     let (wrong, also_right) = (right.replace("siz", "küme"), format!("// A note.\n{right}"));
-    let (wrong, also_right) = (wrong.as_str(), also_right.as_str());
+    let other_right = format!("// Another note.\n{right}");
+    let (wrong, also_right, other_right) = (&*wrong, &*also_right, &*other_right);
     for (here, there, suffix, aside) in [
         (vec![wrong], vec![right], "eski", wrong),
         (vec![also_right, wrong], vec![right], "eski", wrong),
         (vec![right], vec![right, wrong], "gelen", wrong),
-        (vec![right], vec![also_right], "gelen", also_right),
+        (vec![also_right], vec![other_right], "gelen", other_right),
     ] {
         let (mut page, other) = (page_with_answers(&here), page_with_answers(&there));
         let uploads = other.files.iter().rev().map(|(name, text)| upload_json(name, text));
         page.send(json!({"import": Vec::from_iter(uploads)}));
-        let backup = format!("{ANSWER}.{suffix}");
-        assert_eq!([&page.files[ANSWER], &page.files[&backup]], [right, aside]);
-        assert!(page.read_message_text().contains(&backup));
+        let is_kept = |(name, text): (&String, &String)| name.contains(suffix) && text == aside;
+        assert!(page.files.iter().any(is_kept), "{:?}", page.files);
+        assert_eq!(page.files[ANSWER], if aside == wrong { right } else { also_right });
+        assert!(page.read_message_text().contains("Kept versions"));
     }
 }

@@ -90,8 +90,7 @@ impl Workbench {
         let before = exam.file.clone();
         exam.file.record(exam.part, "", self.host.unix_seconds)?;
         if before.is_attempted(exam.part) {
-            let name = before.code().file_name();
-            self.host.store.keep_version(&name, REPLACED_SUFFIX, &before.to_text());
+            self.host.keep_exam_parts(&before, &[exam.part], REPLACED_SUFFIX);
         }
         self.set_work_aside();
         self.open_part(exam.file, exam.part)

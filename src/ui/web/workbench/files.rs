@@ -10,11 +10,12 @@ use serde_json::{Value, json};
 use super::request::Texts;
 use super::{Source, Workbench};
 use crate::effects::SHELL_FILE_PREFIX;
+use crate::import::Draft;
 use crate::moments::unknown_name_message;
 use crate::sessions::STORED_BYTES_MAX;
 use crate::store::file_name;
 use crate::texts::WebMessage;
-use crate::workspace::{files_folder, stored_path, user_file_name};
+use crate::workspace::{DRAFTS, files_folder, stored_path, user_file_name};
 
 /// A file of the editor. `book/theme/workbench-protocol.d.ts` describes its fields.
 #[derive(Serialize)]
@@ -99,6 +100,24 @@ impl Workbench {
             }
         }
         texts
+    }
+
+    /// Gives the shell those of the page's drafts that belong to the open scene. The page cannot choose them while
+    /// the scene is still opening.
+    pub(super) fn save_drafts(&mut self, drafts: &Texts) -> Result<(), String> {
+        let Some(folder) = self.scene_folder() else { return Ok(()) };
+        let applicable = drafts.iter().filter_map(|(name, stored)| {
+            let (path, draft) = (name.strip_prefix(DRAFTS)?, Draft::parse(stored)?);
+            let name =
+                user_file_name(&folder, path).filter(|name| self.open.files.contains_key(*name))?;
+            let is_current = self
+                .host
+                .store
+                .user_text(path)
+                .is_none_or(|text| draft.base.as_deref() == Some(text));
+            is_current.then(|| (name.to_owned(), draft.text))
+        });
+        self.save_files(&applicable.collect())
     }
 
     pub(super) fn save_files(&mut self, files: &Texts) -> Result<(), String> {

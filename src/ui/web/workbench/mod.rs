@@ -10,6 +10,7 @@
 //! | `fork` | the fork of a remedy, beside the run |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
 //! | `files` `saved_work` | the editor's files; storing the student's run, and following another tab's |
+//! | `transcript` `hand_over` | the stored lines of the terminal; taking the run to the dashboard |
 //! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
 
 mod course;
@@ -17,6 +18,7 @@ mod exam;
 mod explanation;
 mod files;
 mod fork;
+mod hand_over;
 mod objects;
 mod opening;
 mod picture;
@@ -25,6 +27,7 @@ mod request;
 mod response;
 mod saved_work;
 mod terminal;
+mod transcript;
 mod undo;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,7 +42,6 @@ use serde_json::Value;
 use crate::host::BrowserHost;
 use crate::protocol::{StartRequest, Upload};
 use request::{Layout, Request, Scene, Texts};
-pub(crate) use saved_work::run_has_steps;
 
 /// A step in scenario syntax, and the nanosecond at which it takes effect.
 type Step = (u64, String);
@@ -209,12 +211,10 @@ impl Workbench {
             Request::Undo => self.undo()?,
             Request::Reset => self.reset()?,
             Request::Input { data } => self.handle_terminal_input(&data),
-            Request::Run { text, files, own: is_own } => {
-                if is_own == Some(true) {
-                    self.host.app.skip_suggestion(&text);
-                }
+            Request::Run { text, files, drafts, own: is_own } => {
+                self.save_drafts(&drafts.unwrap_or_default())?;
                 self.save_files(&files.unwrap_or_default())?;
-                self.run_lines(&text)?;
+                self.run_for_button(&text, is_own == Some(true))?;
             }
             Request::Edited { text } => self.host.finish_kubectl_edit(text),
             Request::Lint { name, text } => self.lint(&name, &text),
@@ -235,6 +235,9 @@ impl Workbench {
                 self.mark_read(&chapter, finished == Some(true))?
             }
             Request::Share => self.share(),
+            Request::Download => self.host.download_session(),
+            Request::HandOver => self.hand_over(),
+            Request::Unchecked { files } => self.host.store.unchecked = files,
             Request::Stored { name, text, conflict } => {
                 self.host.on_storage_changed(&name, text, conflict);
                 self.follow_file(&name);
@@ -247,6 +250,13 @@ impl Workbench {
             }
         }
         Ok(())
+    }
+
+    fn run_for_button(&mut self, text: &str, is_own: bool) -> Result<(), String> {
+        if is_own {
+            self.host.app.skip_suggestion(text);
+        }
+        self.run_lines(text)
     }
 
     fn share(&mut self) {

@@ -6,7 +6,7 @@
 use prova_dashboard::fault_toggles::{STEP_GAP, aftermath_span, scaling_stop};
 use prova_figures::format_clock;
 use prova_kernel::{SimTime, Span};
-use prova_prompt_shell::Status;
+use prova_prompt_shell::{Status, next_job_turn};
 use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
 
@@ -133,7 +133,7 @@ impl Workbench {
             if self.open.spec.kind == "raft" && self.shows_picture {
                 self.open.hold_millis = self.host.app.advance_to_election_step(to).as_millis();
             } else {
-                self.host.app.advance_to(to);
+                self.play_to(to);
             }
             // An election that the student has caused ends on its finished diagram.
             let is_decided = self.open.hold_millis > 0
@@ -146,6 +146,21 @@ impl Workbench {
         } else if host.app.advance_replays() {
             self.open.drawn = None;
         }
+    }
+
+    /// Advances the clock. A background job, such as a request loop, gets each of its turns on the way.
+    fn play_to(&mut self, to: SimTime) {
+        while self.host.app.has_background_write() {
+            let (before, turn) = (self.now(), next_job_turn(self.now()));
+            if turn > to {
+                break;
+            }
+            self.host.app.advance_to(turn);
+            if self.now() <= before || next_job_turn(turn) > to {
+                return;
+            }
+        }
+        self.host.app.advance_to(to);
     }
 
     /// Whether the open run is a lesson's step whose buttons change the load of an autoscaler.

@@ -1,6 +1,6 @@
 //! Stores the student's steps, transcript and shell settings in each scene, so that it opens again as it was left.
 //!
-//! Each scene has a file `.prova/workbench-run-ID.json`, which keeps the last 16 KiB of its terminal.
+//! Each scene has a file `.prova/workbench-run-ID.json`, which keeps up to 16 KiB of its terminal.
 //!
 //! An exercise's cluster is rebuilt from its files, and the steps are the student's experiments on it. An
 //! incident has no steps here, because its journal holds them.
@@ -10,13 +10,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::request::Texts;
-use super::terminal::{role_of, style_of};
+use super::terminal::role_of;
+use super::transcript::stored_lines;
 use super::undo::DiscardedSteps;
 use super::{Source, Step, Workbench};
-use crate::workspace::{REPLACED_SUFFIX, file_name_for_id};
+use crate::workspace::{REPLACED_SUFFIX, run_name};
 
-const TRANSCRIPT_BYTES_MAX: usize = 16 << 10;
-const RUN_PREFIX: &str = ".prova/workbench-run-";
 /// The end time of a restored run is capped at this value, because the workbench never stores a longer run.
 const END_MAX: SimTime = SimTime::from_secs(31 * 24 * 3_600);
 
@@ -88,29 +87,19 @@ impl SavedWork {
     }
 }
 
-fn storage_name(id: &str) -> String {
-    format!("{RUN_PREFIX}{}.json", file_name_for_id(id))
-}
-
-/// Whether a file of the workspace is a run in which the student has changed the cluster.
-pub(crate) fn run_has_steps(name: &str, text: &str) -> bool {
-    name.starts_with(RUN_PREFIX)
-        && serde_json::from_str::<SavedWork>(text).is_ok_and(|work| !work.steps.is_empty())
-}
-
 impl Workbench {
     fn read_work(&self, name: &str) -> Option<SavedWork> {
         serde_json::from_str(self.host.store.text(name)?).ok()
     }
 
     pub(super) fn has_steps_for_earlier_manifest(&self, id: &str) -> bool {
-        let work = self.read_work(&storage_name(id));
+        let work = self.read_work(&run_name(id));
         work.is_some_and(|work| !work.uses_current_manifest && !work.steps.is_empty())
     }
 
     /// Restores the student's saved work. Returns whether there was any.
     pub(super) fn restore_work(&mut self) -> bool {
-        let Some(work) = self.read_work(&storage_name(&self.open.id)) else { return false };
+        let Some(work) = self.read_work(&run_name(&self.open.id)) else { return false };
         if matches!(self.open.source, Source::Exercise) {
             self.restore_experiments(&work);
         } else {
@@ -164,7 +153,7 @@ impl Workbench {
 
     /// Keeps the stored run under another name, so that the scene or the task starts over.
     pub(super) fn set_work_aside(&mut self) {
-        self.host.store.rename_with_suffix(&storage_name(&self.open.id), REPLACED_SUFFIX);
+        self.host.store.rename_with_suffix(&run_name(&self.open.id), REPLACED_SUFFIX);
     }
 
     /// Follows a file that another tab, an import or a restored version has changed.
@@ -172,7 +161,7 @@ impl Workbench {
         if self.folder().is_some_and(|folder| name.starts_with(&folder)) {
             self.load_files();
             (self.open.answers, self.open.answer_errors) = Default::default();
-        } else if name == storage_name(&self.open.id) {
+        } else if name == run_name(&self.open.id) {
             let is_same = match (&self.read_work(name), &self.open.saved) {
                 (Some(stored), Some(known)) => stored.has_same_content(known),
                 (stored, known) => stored == known,
@@ -218,14 +207,8 @@ impl Workbench {
         {
             return;
         }
-        let mut size = 0;
-        let recent = self.host.app.prompt_lines().rev().take_while(|(_, line)| {
-            size += line.len() + 8;
-            size <= TRANSCRIPT_BYTES_MAX
-        });
         let mut work = self.open.saved.clone().unwrap_or_default();
-        work.transcript = recent.map(|(role, line)| (style_of(*role), line.clone())).collect();
-        work.transcript.reverse();
+        work.transcript = stored_lines(self.host.app.prompt_lines(), self.host.lang());
         work.is_unscripted = self.open.is_unscripted;
         work.uses_current_manifest = !self.open.uses_earlier_manifest;
         work.script_end_nanos = self.open.script_end.map(SimTime::as_nanos);
@@ -250,7 +233,7 @@ impl Workbench {
             *saved == work || self.open.is_following && saved.has_same_content(&work)
         });
         if !is_stored {
-            self.host.store.store_file_only(&storage_name(&self.open.id), &json!(work).to_string());
+            self.host.store.store_file_only(&run_name(&self.open.id), &json!(work).to_string());
             self.open.saved = Some(work);
         }
     }

@@ -5,6 +5,8 @@ mod changes;
 mod course;
 mod figure_steps;
 mod generated;
+mod imports;
+mod leaving;
 mod lesson_clock;
 mod scenes;
 mod script_end;

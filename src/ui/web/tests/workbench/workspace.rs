@@ -23,7 +23,7 @@ impl Bench {
         }
     }
 
-    fn import(&mut self, files: &StoredFiles) {
+    pub(super) fn import(&mut self, files: &StoredFiles) {
         let uploads = Vec::from_iter(files.iter().map(|(name, text)| upload_json(name, text)));
         self.send(json!({"do": "import", "files": uploads}));
     }
@@ -123,16 +123,15 @@ fn kept_versions_and_other_files_of_an_exercise_are_no_answers() {
 }
 
 #[test]
-fn a_starter_file_is_listed_as_such_after_start_over() {
-    let starters = |bench: &mut Bench| {
-        bench.send(json!({"do": "contents"}));
-        bench.take_event("contents")["starters"].to_string()
-    };
+fn an_imported_starter_file_is_no_version_of_an_answer() {
+    let mut started_over = Bench::open(exercise("01-a"));
+    started_over.send(json!({"do": "save", "files": {"bilet.yaml": "# first"}}));
+    started_over.send(json!({"do": "reset"}));
     let mut bench = Bench::open(exercise("01-a"));
-    bench.send(json!({"do": "save", "files": {"bilet.yaml": "# first"}}));
-    assert!(!starters(&mut bench).contains("/bilet.yaml"));
-    bench.send(json!({"do": "reset"}));
-    assert!(starters(&mut bench.reload(exercise("01-a"))).contains("/bilet.yaml"));
+    bench.send(json!({"do": "save", "files": {"bilet.yaml": MANIFEST}}));
+    bench.import(&started_over.files);
+    let texts = bench.files.iter().filter(|(name, _)| name.contains("bilet.yaml"));
+    assert_eq!(Vec::from_iter(texts.map(|(_, text)| text)), [MANIFEST, "# first"]);
 }
 
 #[test]
