@@ -211,7 +211,7 @@ const lostFaults = async (browser, origin) => {
 
 (async () => {
   if (!fileOf(BASE + SEARCHED)) throw new Error(`${folder} holds no site`);
-  const all = fs.readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".html")).sort();
+  const all = fs.readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".html") && !name.includes("theme")).sort();
   const unknown = named.find((name) => !all.includes(name));
   if (unknown) throw new Error(`${folder} has no page ${unknown}; name it as in en/index.html`);
   const pages = named.length > 0 ? named : all;

@@ -1,7 +1,7 @@
 // Run by web-check-work.cjs: only a check changes a mark, and the page says plainly what became of an answer.
 "use strict";
 const assert = require("node:assert/strict");
-const { SOLUTION, TICKETS, WRONG, annotate, check, choose, openExercise, shell, shows, solveTickets, startOver, textsOf, write } = require("./web-check-steps.cjs");
+const { SOLUTION, WRONG, annotate, check, choose, openExercise, shell, shows, solveTickets, startOver, textsOf, write } = require("./web-check-steps.cjs");
 
 /** @typedef {import("playwright-core").Page} Tab */
 /** @typedef {InstanceType<typeof import("./web-check-steps.cjs").Profile>} Browser */
@@ -45,8 +45,7 @@ const CHECKED_WORK = {
     await page.locator("#notice button", { hasText: "Undo" }).click();
     await page.locator("#unchecked").waitFor();
     assert.ok(!await check(page));
-    // Stands for a draft that was set aside.
-    await page.evaluate(([name, text]) => localStorage.setItem(name, text), [`prova:file:alistirmalar/${TICKETS}/bilet.yaml.eski`, SOLUTION]);
+    // The check has kept the answer that passed.
     await page.reload();
     await page.click("#work-bar button");
     await page.locator("#stored li", { hasText: "bilet.yaml (kept)" }).locator("button", { hasText: "Restore" }).click();
@@ -123,11 +122,11 @@ const CHECKED_WORK = {
     const page = await openExercise(profile, "01-a");
     await annotate(page, "lab-draft");
     await choose(page, "#work-bar button:has-text('Import')", archive);
-    await shows(page, "#notice", /you typed here.*bilet.yaml \(kept\)\s+The editor now has the imported draft/);
+    await shows(page, "#notice", /you typed here.*01-a .*bilet.yaml\s+The editor now has the imported draft/);
     await shows(page, ".cm-content", "home-draft");
-    await annotate(page, "second-lab-draft");
+    await write(page, `# second-lab-draft\n${SOLUTION}`);
     await choose(page, "#work-bar button:has-text('Import')", archive);
-    await shows(page, "#notice", /imported draft.*bilet.yaml \(imported\)/);
+    await shows(page, "#notice", /further along.*bilet.yaml/);
     await shows(page, "#editor .files", "(imported)");
     assert.deepEqual(await fileTabs(page), ["bilet.yaml", "servis.yaml (read-only)", "bilet.yaml (kept)", "bilet.yaml (imported)"]);
     for (const [index, text] of Object.entries({ 2: /^# lab-draft/, 3: /^# home-draft/, 0: /^# second-lab-draft/ })) {

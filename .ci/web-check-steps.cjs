@@ -16,6 +16,12 @@ const TICKETS = "01-a-sefe-devredin";
 const SOLUTION = courseFile(TICKETS, "solution/bilet.yaml");
 const WRONG = SOLUTION.replace("replicas: 3", "replicas: 1");
 
+/** The repairs of the two parts of the exam that `openExam` sits. */
+const EXAM_REPAIRS = [
+  `kubectl -n outlet-kcjb patch service frontend -p '{"spec":{"ports":[{"port":80,"targetPort":"http"}]}}'`,
+  `kubectl -n edge-ftgc patch service terminal -p '{"spec":{"selector":{"app":"terminal"}}}'`,
+];
+
 /** One browser profile, and a folder for its downloads. It keeps the engine when it is emptied, which saves seconds. */
 class Profile {
   /** @param {Tab} first @param {string} site The Turkish edition's address. @param {string | undefined} program */
@@ -28,6 +34,8 @@ class Profile {
     /** Two blank pages, in a process each, that open the tabs in turn and hold the compiled engine between checks. @type {Tab[]} */
     this.openers = [];
     this.opened = 0;
+    /** The storage of the computer that is not in use. @type {Record<string, string>} */
+    this.otherStorage = {};
   }
 
   /** A tab shares its opener's process, and so need not compile the engine again. @param {string} url */
@@ -47,10 +55,16 @@ class Profile {
     return page;
   }
 
-  /** Closes all tabs, and replaces the storage. @param {Record<string, string>} entries */
-  async empty(entries = {}) {
+  async closeTabs() {
     for (const opener of this.openers) await opener.evaluate("void (globalThis.engine ??= globalThis.tab?.Prova?.compiledModule)");
     for (const page of this.context.pages()) if (!this.openers.includes(page)) await page.close();
+  }
+
+  /** Closes all tabs, and replaces the storage. @param {Record<string, string>} stored */
+  async empty(stored = {}) {
+    // The script of `visitor` may miss a tab that a page opens.
+    const entries = { "prova:setting:export-advised": "true", ...stored };
+    await this.closeTabs();
     while (this.openers.length < 2) {
       const opener = await this.context.newPage();
       await opener.goto(`${this.site}blank.html`);
@@ -68,6 +82,21 @@ class Profile {
       if (counts.every((count) => count === Object.keys(entries).length)) return;
     }
     assert.fail("the storage cannot be emptied");
+  }
+
+  /** Begins a check with two empty computers. */
+  async reset() {
+    this.otherStorage = {};
+    await this.empty();
+  }
+
+  /** Closes all tabs, and goes to the other of two computers. */
+  async switchComputer() {
+    await this.closeTabs();
+    await this.openers[0].waitForTimeout(300);
+    const entries = this.otherStorage;
+    this.otherStorage = await this.openers[0].evaluate(() => ({ ...localStorage }));
+    await this.empty(entries);
   }
 
   /** Returns the path of the file that a click downloads. @param {Tab} page @param {string} selector */
@@ -111,6 +140,40 @@ class Profile {
   async close() {
     await this.context.close();
     fs.rmSync(this.folder, { recursive: true });
+  }
+}
+
+/** A profile for a site that is opened from a file, where no blank page shares the storage. Each computer is a context. */
+class FileProfile extends Profile {
+  /** @param {Tab} first @param {string} site @param {string | undefined} program @param {() => Promise<Tab>} visitor */
+  constructor(first, site, program, visitor) {
+    super(first, site, program);
+    this.visitor = visitor;
+    /** @type {import("playwright-core").BrowserContext | null} */
+    this.otherContext = null;
+  }
+
+  /** @param {string} url */
+  async openFromBlankPage(url) {
+    const page = await this.context.newPage();
+    await page.goto(url);
+    return page;
+  }
+
+  async empty() {
+    await this.context.close();
+    this.context = (await this.visitor()).context();
+  }
+
+  async reset() {
+    await this.otherContext?.close();
+    this.otherContext = null;
+    await this.empty();
+  }
+
+  async switchComputer() {
+    for (const page of this.context.pages().slice(1)) await page.close();
+    [this.context, this.otherContext] = [this.otherContext ?? (await this.visitor()).context(), this.context];
   }
 }
 
@@ -195,12 +258,56 @@ async function solveTickets(profile) {
   return page;
 }
 
+/** Starts or continues an exam, at its first part. @param {Profile} profile @param {{ width: number, height: number }} [screen] */
+async function openExam(profile, screen) {
+  fs.writeFileSync(path.join(profile.folder, "class.csv"), "Ada Lovelace\n");
+  const codes = profile.run(..."exam class.csv --secret plum-kettle-march --topics services --parts 2 --minutes 60".split(" "));
+  fs.writeFileSync(path.join(profile.folder, "codes.csv"), codes);
+  const page = await profile.open("en/exam.html", screen);
+  await page.locator("#next", { hasText: "the exam" }).waitFor();
+  await page.fill("[name=code]", codes.trim().split(",").at(-1) ?? "");
+  await page.click("#next");
+  await page.waitForURL(/part=/);
+  await openPart(page, 0);
+  return page;
+}
+
+/** @param {Tab} page @param {number} part */
+async function openPart(page, part) {
+  const button = page.locator("#parts button").nth(part);
+  await button.click();
+  await button.and(page.locator("[aria-pressed=true]")).waitFor();
+  await page.locator("#next[aria-disabled=false]").waitFor();
+}
+
+/** @param {Profile} profile @param {string} file An exam's file or an archive, alone in its folder. @returns {number} */
+const examPoints = (profile, file) => profile.grade(file.endsWith(".zip") ? file : path.dirname(file), "--exam", "codes.csv").points;
+
+/** @param {Profile} profile @param {Tab} page */
+const exportFrom = (profile, page) => profile.download(page, "#work-bar button:nth-child(2)");
+
+/** Returns the notice, and closes it. @param {Tab} page @param {string} archive */
+async function importInto(page, archive) {
+  await choose(page, "#work-bar button:nth-child(3)", archive);
+  const note = page.locator("#notice .note", { hasText: /Files imported|dosya sayısı/ });
+  const text = await note.innerText();
+  await note.locator("button").last().click();
+  return text;
+}
+
+/** Presses Restore in the newest row of My work that has this title. @param {Tab} page @param {RegExp} hasText */
+async function restoreRow(page, hasText) {
+  await page.click("#work-bar button");
+  await page.locator("#stored li", { hasText }).locator("button", { hasText: /Restore|Geri yükle/ }).first().click();
+  await page.evaluate(() => document.querySelector("dialog")?.close());
+}
+
 /** Runs checks by name, each in the emptied profile, and reports all that fail. @param {Profile} profile @param {Record<string, (profile: Profile) => Promise<void>>} checks */
 async function runChecks(profile, checks) {
   const failed = [];
   for (const [name, run] of Object.entries(checks)) {
     if (!new RegExp(process.env.CHECKS ?? "").test(name)) continue;
-    await profile.empty();
+    await profile.reset();
     const error = await run(profile).then(() => null, (thrown) => thrown);
     console.log(error ? `  FAILED ${name}\n${error.stack}` : `  ${name}`);
     if (error) failed.push(name);
@@ -209,4 +316,4 @@ async function runChecks(profile, checks) {
   assert.deepEqual(failed, []);
 }
 
-module.exports = { Profile, SOLUTION, TICKETS, WRONG, annotate, changeLanguage, check, choose, courseFile, isLive, openExercise, runChecks, shell, shows, solveTickets, startOver, textsOf, write };
+module.exports = { EXAM_REPAIRS, FileProfile, Profile, SOLUTION, TICKETS, WRONG, annotate, changeLanguage, check, choose, courseFile, examPoints, exportFrom, importInto, isLive, openExam, openExercise, openPart, restoreRow, runChecks, shell, shows, solveTickets, startOver, textsOf, write };

@@ -4,9 +4,8 @@ const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const path = require("node:path");
 const { zipSync } = require("fflate");
-const { Profile, SOLUTION, WRONG, annotate, changeLanguage, check, choose, isLive, openExercise, runChecks, shell, shows, solveTickets, startOver, textsOf, write } = require("./web-check-steps.cjs");
+const { EXAM_REPAIRS, Profile, SOLUTION, WRONG, annotate, changeLanguage, check, choose, examPoints, isLive, openExam, openExercise, runChecks, shell, shows, solveTickets, startOver, textsOf, write } = require("./web-check-steps.cjs");
 const { CHECKED_WORK } = require("./web-check-answers.cjs");
-const { EXAM_REPAIR } = require("./web-check-course.cjs");
 
 /** @typedef {import("playwright-core").Page} Tab */
 /** @typedef {InstanceType<typeof Profile>} Browser */
@@ -35,27 +34,12 @@ async function editChapterManifest(profile) {
   return page;
 }
 
-/** @param {Browser} profile */
-async function startExam(profile) {
-  fs.writeFileSync(path.join(profile.folder, "class.csv"), "Ada Lovelace\n");
-  const codes = profile.run(..."exam class.csv --secret plum-kettle-march --topics services --parts 2 --minutes 60".split(" "));
-  fs.writeFileSync(path.join(profile.folder, "codes.csv"), codes);
-  const page = await profile.open("en/exam.html");
-  await page.fill("[name=code]", codes.trim().split(",").at(-1) ?? "");
-  await page.click("#next");
-  await page.locator("#panes:not([data-opening]) #terminal textarea").waitFor({ state: "attached" });
-  await page.locator("[role=timer]").waitFor();
-  return page;
-}
-
-/** @param {Browser} profile @param {string} file */
-const examPoints = (profile, file) => profile.grade(path.dirname(file), "--exam", "codes.csv").points;
 const HAND_IN = "#parts > button:last-of-type";
 
 /** Returns the file of an exam whose first part is repaired. @param {Browser} profile */
 async function finishExam(profile) {
-  const page = await startExam(profile);
-  await shell(page, EXAM_REPAIR.trim());
+  const page = await openExam(profile);
+  await shell(page, EXAM_REPAIRS[0]);
   return profile.download(page, HAND_IN);
 }
 
@@ -137,16 +121,16 @@ const LOST_WORK = {
   },
 
   async "5 the note under an exam downloads the present answers"(profile) {
-    const page = await startExam(profile);
+    const page = await openExam(profile);
     await profile.download(page, HAND_IN);
-    await shell(page, EXAM_REPAIR.trim());
+    await shell(page, EXAM_REPAIRS[0]);
     assert.equal(examPoints(profile, await profile.download(page, "#receipt :is(a, button)")), 50);
   },
 
   async "6 an imported exam takes the place of an empty one"(profile) {
     const file = await finishExam(profile);
     await profile.empty();
-    await (await startExam(profile)).close();
+    await (await openExam(profile)).close();
     await profile.importInDashboard(file);
     const page = await profile.open("en/exam.html");
     const label = await page.innerText("#next");

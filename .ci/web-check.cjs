@@ -14,6 +14,8 @@ const { firefox } = require("playwright-esr");
 const { useCards } = require("./web-check-cards.cjs");
 const { takeCourse } = require("./web-check-course.cjs");
 const { handInWork, keepTypedText } = require("./web-check-drafts.cjs");
+const { moveWork, shareFromFile } = require("./web-check-moving.cjs");
+const { keepPlaces } = require("./web-check-places.cjs");
 const { readRaftChapters } = require("./web-check-raft.cjs");
 const { comeBack } = require("./web-check-return.cjs");
 const { playTour } = require("./web-check-tour.cjs");
@@ -42,6 +44,8 @@ const visitor = async (browser, base, faults, options = {}) => {
   const context = await browser.newContext({ viewport: { width: 1300, height: 800 }, ...options });
   const isOwn = (address) => address.startsWith(base) || /^(blob|data):/.test(address);
   context.setDefaultTimeout(Number(process.env.PROVA_TIMEOUT_SECONDS ?? 120) * 1000);
+  // The advice to export would stand among the notices of every check. One check removes this setting.
+  await context.addInitScript(() => location.pathname.endsWith(".html") && !location.pathname.endsWith("/blank.html") && localStorage.setItem("prova:setting:export-advised", "true"));
   context.on("request", (request) => isOwn(request.url()) || faults.push(`request: ${request.url()}`));
   context.on("console", (line) => line.type() === "error" && faults.push(`console: ${line.text()}`));
   context.on("weberror", (error) => faults.push(`uncaught: ${error.error().stack}`));
@@ -282,11 +286,12 @@ const course = async (browser, base, edition, screen, walk = takeCourse) => {
   assert.deepEqual(faults, []);
 };
 
-const courseInFirefox = async (base) => {
+const courseInFirefox = async (base, edition, walk) => {
   assert.ok(process.env.FIREFOX, "no Firefox in PATH; name it in FIREFOX");
-  // Firefox cannot emulate media features, so a preference reduces the motion.
-  const browser = await firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX, firefoxUserPrefs: { "ui.prefersReducedMotion": 1 } });
-  await course(browser, base, "en/", LAPTOP).finally(() => browser.close());
+  // Firefox cannot emulate media features, so a preference reduces the motion. The others undo what automation relaxes.
+  const firefoxUserPrefs = { "ui.prefersReducedMotion": 1, "security.fileuri.strict_origin_policy": true, "network.cookie.cookieBehavior": 5 };
+  const browser = await firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX, firefoxUserPrefs });
+  await course(browser, base, edition, LAPTOP, walk).finally(() => browser.close());
 };
 
 server.listen(0, "127.0.0.1", async () => {
@@ -304,11 +309,15 @@ server.listen(0, "127.0.0.1", async () => {
       "raft laptop": () => course(browser, served, "", LAPTOP, readRaftChapters),
       "tour laptop": () => course(browser, served, "", LAPTOP, playTour),
       "drafts http": () => course(browser, served, "en/", LAPTOP, keepTypedText),
-      "firefox http": () => courseInFirefox(served),
+      "firefox http": () => courseInFirefox(served, "en/"),
+      "firefox file": () => courseInFirefox(local, "", shareFromFile),
       "handin http": () => course(browser, served, "en/", LAPTOP, handInWork),
       "work http": () => course(browser, served, "", LAPTOP, keepWork),
       "return http": () => course(browser, served, "", LAPTOP, comeBack),
+      "moving http": () => course(browser, served, "", LAPTOP, moveWork),
+      "places http": () => course(browser, served, "", LAPTOP, keepPlaces),
       "walk http": () => course(browser, served, "", LAPTOP, walkAtRandom),
+      "walk firefox": () => courseInFirefox(local, "", walkAtRandom),
       "dashboard http": () => journey(browser, served),
       "dashboard file": () => journey(browser, local),
     }).filter(([name]) => new RegExp(process.env.ONLY ?? "").test(name));
