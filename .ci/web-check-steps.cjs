@@ -203,16 +203,21 @@ async function shell(page, line) {
   return lines.slice(lines.findLastIndex((own) => own.endsWith(`$ ${line}`)) + 1).join("\n");
 }
 
+/** Pastes into the editor. In Firefox, `insertText` presses keys, and the editor would indent each line. @param {Tab} page @param {string} text */
+const insert = (page, text) => page.locator(".cm-content:visible").evaluate((field, pasted) => {
+  field.dispatchEvent(Object.assign(new Event("paste"), { clipboardData: { getData: () => pasted } }));
+}, text);
+
 /** Replaces the editor's text. @param {Tab} page @param {string} text */
 async function write(page, text) {
   await page.locator(".cm-content:visible").press("ControlOrMeta+a");
-  await page.keyboard.insertText(text);
+  await insert(page, text);
 }
 
 /** Types a comment at the top of the editor. @param {Tab} page @param {string} comment */
 async function annotate(page, comment) {
   await page.locator(".cm-content:visible").press("ControlOrMeta+Home");
-  await page.keyboard.insertText(`# ${comment}\n`);
+  await insert(page, `# ${comment}\n`);
   await shows(page, ".cm-content", comment);
 }
 
