@@ -160,6 +160,28 @@ class FileProfile extends Profile {
     return page;
   }
 
+  /** Firefox reports no download to its driver, so this takes the file from the page. @param {Tab} page @param {string} selector */
+  async download(page, selector) {
+    await page.evaluate(() => {
+      const [create, { dataset }] = [URL.createObjectURL, document.body];
+      /** @type {Blob | undefined} */
+      let blob;
+      delete dataset.download;
+      URL.createObjectURL = (object) => create(blob = /** @type {Blob} */ (object));
+      HTMLAnchorElement.prototype.click = function () {
+        const reader = new FileReader();
+        reader.onload = () => (dataset.download = `${this.download},${String(reader.result).split(",")[1]}`);
+        if (blob) reader.readAsDataURL(blob);
+      };
+    });
+    await page.locator(selector).first().click();
+    const [name, bytes] = (await page.getAttribute("body[data-download]", "data-download") ?? "").split(",");
+    const target = path.join(this.folder, String(++this.downloads), name);
+    fs.mkdirSync(path.dirname(target));
+    fs.writeFileSync(target, bytes, "base64");
+    return target;
+  }
+
   async empty() {
     await this.context.close();
     this.context = (await this.visitor()).context();
