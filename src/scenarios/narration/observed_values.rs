@@ -55,6 +55,7 @@ fn describe(value: &ObservedValue, stated: &[i64], lang: Lang) -> String {
     let plain = |key: ObservationText| key.text(lang).to_owned();
     let counted =
         |key: ObservationText, count: u64| key.fill(lang, &[("count", format_count(lang, count))]);
+    let nested = |value: &ObservedValue| describe(value, stated, lang);
     match value {
         ObservedValue::Seen => plain(ObservationText::Seen),
         ObservedValue::NotSeen => plain(ObservationText::NotSeen),
@@ -96,14 +97,11 @@ fn describe(value: &ObservedValue, stated: &[i64], lang: Lang) -> String {
             ObservationText::Order.fill(lang, &args)
         }
         ObservedValue::Requests(requests) => describe_requests(requests, true, lang),
-        ObservedValue::OfObject(name, value) => with_subject(name, describe(value, stated, lang)),
+        ObservedValue::OfObject(name, value) => with_subject(name, nested(value)),
         // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to its subject.
-        ObservedValue::OfOperand(label, value) => {
-            with_subject(&label.subject, describe(value, stated, lang))
-        }
+        ObservedValue::OfOperand(label, value) => with_subject(&label.subject, nested(value)),
         ObservedValue::Alternatives(values) => {
-            let texts: Vec<String> =
-                values.iter().map(|value| describe(value, stated, lang)).collect();
+            let texts: Vec<String> = values.iter().map(nested).collect();
             texts.join("; ")
         }
         // These read the same in both languages, as the output of kubectl does.

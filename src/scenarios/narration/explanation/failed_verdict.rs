@@ -73,9 +73,10 @@ fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<
     };
     let explanations = failures.iter().map(|(_, subject)| explain_with_start(subject));
     let mut explanations = explanations.filter(|explanation| !explanation.diagnosis.is_empty());
-    let own = explanations.next();
-    let has_own_problem = own.is_some();
-    let mut first = own.or_else(|| (!is_past).then(|| explain_with_start(&Subject::Cluster)))?;
+    let of_failure = explanations.next();
+    let has_own_problem = of_failure.is_some();
+    let mut first =
+        of_failure.or_else(|| (!is_past).then(|| explain_with_start(&Subject::Cluster)))?;
     first.diagnosis.extend(explanations.flat_map(|explanation| explanation.diagnosis));
     first.diagnosis.truncate(MAX_SUBJECTS);
     for autoscaler in autoscalers_behind(run, report, lang) {

@@ -110,7 +110,8 @@ impl Story {
             StoryLine::sentence(at, (LineSeverity::Bad, outage.text))
         };
         line.stop.label = Some(QuorumText::Label.text(self.lang).to_owned());
-        self.timeline.add(line.as_stop(StopKind::Outcome, StopView::Election(ElectionGroup::Etcd)));
+        self.timeline
+            .add(line.with_stop(StopKind::Outcome, StopView::Election(ElectionGroup::Etcd)));
     }
 }
 

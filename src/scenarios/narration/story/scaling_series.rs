@@ -181,7 +181,7 @@ impl Series {
         if self.first.fact == self.last.fact {
             line.stop.label = Some(format!("{} {from} → {to}", self.workload));
         }
-        line.as_stop(StopKind::Decision, StopView::Chart(Some(self.scaler.metadata.key())))
+        line.with_stop(StopKind::Decision, StopView::Chart(Some(self.scaler.metadata.key())))
     }
 
     fn line(&self, lang: Lang) -> StoryLine {

@@ -60,6 +60,6 @@ impl LeaseSteps {
         let args = [("member", member.to_owned()), ("span", rounded_duration(lang, waited))];
         let line = StoryLine::new(event.at, LineSeverity::Neutral, text, &args);
         let line = if kind == StopKind::Vote { line.about(member, Folding::Alike) } else { line };
-        Some(line.as_stop(kind, view))
+        Some(line.with_stop(kind, view))
     }
 }

@@ -74,7 +74,7 @@ fn line(
     args: &[(&'static str, String)],
 ) -> StoryLine {
     let line = StoryLine::new(at, LineSeverity::Neutral, text, args);
-    line.as_stop(kind, StopView::Election(ElectionGroup::Etcd))
+    line.with_stop(kind, StopView::Election(ElectionGroup::Etcd))
 }
 
 impl RaftSteps {
@@ -192,7 +192,10 @@ impl RaftSteps {
         let Some(refusal) = vote.refusal else {
             if vote.kind == VoteKind::Vote {
                 // A member that votes for another has given up its own candidacy.
-                self.campaigns.get_mut(&voter).into_iter().for_each(|own| own.term = None);
+                self.campaigns
+                    .get_mut(&voter)
+                    .into_iter()
+                    .for_each(|campaign| campaign.term = None);
                 self.unsaved_votes.insert(voter, *vote);
             }
             return Vec::new();

@@ -69,7 +69,7 @@ pub(in crate::story) struct Reading {
 }
 
 impl StoryLine {
-    pub(in crate::story) fn as_stop(mut self, kind: StopKind, view: StopView) -> Self {
+    pub(in crate::story) fn with_stop(mut self, kind: StopKind, view: StopView) -> Self {
         (self.stop.kind, self.stop.view) = (kind, Some(view));
         self
     }
@@ -91,14 +91,14 @@ impl StoryLine {
 pub(super) fn unfold_load(lines: Vec<StoryLine>) -> Vec<StoryLine> {
     let mut unfolded = Vec::new();
     for line in lines {
-        let mut line = line.as_stop(StopKind::Step, StopView::Chart(None));
+        let mut line = line.with_stop(StopKind::Step, StopView::Chart(None));
         if line.to.since(line.from) > BURST {
             let (begins, ends) = if line.message == StoryText::LoadRises.pair() {
                 (StopText::LoadBeginsToRise, StopText::LoadHasRisen)
             } else {
                 (StopText::LoadBeginsToFall, StopText::LoadHasFallen)
             };
-            let mut end = line.clone().as_stop(StopKind::Outcome, StopView::Chart(None));
+            let mut end = line.clone().with_stop(StopKind::Outcome, StopView::Chart(None));
             (end.from, end.message, end.is_step) = (line.to, ends.pair(), false);
             end.details.clear();
             unfolded.push(end);
@@ -156,6 +156,6 @@ impl Story {
         }
         let mut line = StoryLine::sentence(fact.at, (LineSeverity::Act, step));
         (line.is_step, line.stop.is_action) = (true, is_action);
-        self.timeline.add(line.as_stop(StopKind::Step, StopView::Chart(None)));
+        self.timeline.add(line.with_stop(StopKind::Step, StopView::Chart(None)));
     }
 }
