@@ -150,6 +150,13 @@ impl App {
         }
     }
 
+    fn toggle_list(&mut self) {
+        let has_list = self.ui.session.as_mut().is_some_and(|session| session.toggle_list());
+        if !has_list {
+            self.tell(Role::Unknown, DashboardText::NoList.text(self.ui.display.lang));
+        }
+    }
+
     fn execute_session_command(&mut self, command: Command) {
         let lang = self.ui.display.lang;
         let in_exercise = self.exercises.is_open();
@@ -177,11 +184,7 @@ impl App {
             Command::Slower => session.change_speed(-1),
             Command::View(view) => session.show_view(view),
             Command::LastView => session.show_previous_view(),
-            Command::List => {
-                if !session.toggle_list() {
-                    self.tell(Role::Unknown, DashboardText::NoList.text(lang));
-                }
-            }
+            Command::List => self.toggle_list(),
             Command::Layer => self.ui.open_next_layer(),
             Command::Panel => self.next_panel().into_iter().for_each(|next| self.focus_panel(next)),
             Command::NextMatch => self.ui.seek_to_match(true),
