@@ -158,6 +158,8 @@ async function draw() {
 const refresh = debounced(0, () => draw().catch((error) => emit("failure", error.message)));
 on("files", refresh);
 on("file", refresh);
+// An import may bring kept versions without changing a file.
+on("message", refresh);
 // The shell and the picture work on what the student sees in the editor. Saving an answer grades it, so that waits for a check.
 for (const topic of /** @type {const} */ (["layout", "place"])) on(topic, () => bench.dataset.tab !== "editor" && !isGraded() && saveDrafts());
 on("layout", refresh);
