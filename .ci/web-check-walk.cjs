@@ -117,7 +117,7 @@ class Walk {
     if (isReloaded) await this.reload();
     await this.page.locator(!isReloaded ? "#notice button" : isSandbox ? "#undo" : "#task > .actions button").filter({ hasText: /Undo|eri al/ }).click();
     await this.page.locator("#task > .actions button", { hasText: /Undo|eri al/ }).waitFor({ state: "hidden" });
-    await this.page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes("/undo/")));
+    await this.page.waitForFunction((place) => !Object.keys(localStorage).some((key) => key.includes(`/undo/${place}`)), isSandbox ? "playground" : "01-a");
   }
 
   async export() {
