@@ -158,22 +158,7 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
 ///
 /// Errors: the exit code, after printing the error.
 pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result<App, CliExit> {
-    let theme = match args.theme.as_deref() {
-        Some(name) => Theme::named(name).ok_or_else(|| {
-            let names = THEMES.iter().map(|theme| theme.name.template(screen.lang));
-            let names: Vec<String> = names.map(|name| name.replace(' ', "-")).collect();
-            let args = [("name", name.to_owned()), ("names", names.join(", "))];
-            let text = CliMessage::NoTheme.fill(screen.lang, &args);
-            screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
-            CliExit::Usage
-        })?,
-        None => &THEMES[0],
-    };
-    let theme = match colour_depth(screen) {
-        ColourDepth::None => Theme::monochrome(),
-        ColourDepth::Basic if theme.has_colours() => Theme::basic(),
-        ColourDepth::Basic | ColourDepth::Palette | ColourDepth::TrueColour => theme,
-    };
+    let theme = choose_theme(args, screen)?;
     let size = args.size.unwrap_or((80, 24));
     let options = DisplayOptions {
         lang: screen.lang,
@@ -230,6 +215,26 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         app.set_projector(true);
     }
     Ok(app)
+}
+
+/// Returns the requested theme, or the one that a terminal with few colours can show.
+fn choose_theme(args: &DashboardArgs, screen: &mut CliScreen) -> Result<&'static Theme, CliExit> {
+    let theme = match args.theme.as_deref() {
+        Some(name) => Theme::named(name).ok_or_else(|| {
+            let names = THEMES.iter().map(|theme| theme.name.template(screen.lang));
+            let names: Vec<String> = names.map(|name| name.replace(' ', "-")).collect();
+            let args = [("name", name.to_owned()), ("names", names.join(", "))];
+            let text = CliMessage::NoTheme.fill(screen.lang, &args);
+            screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
+            CliExit::Usage
+        })?,
+        None => &THEMES[0],
+    };
+    Ok(match colour_depth(screen) {
+        ColourDepth::None => Theme::monochrome(),
+        ColourDepth::Basic if theme.has_colours() => Theme::basic(),
+        ColourDepth::Basic | ColourDepth::Palette | ColourDepth::TrueColour => theme,
+    })
 }
 
 /// Moves a reopened session to where it was left. No key may cut that short, because a write before the user's
