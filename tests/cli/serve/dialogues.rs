@@ -122,7 +122,10 @@ fn rehearse(moves: &[Move]) -> (Vec<Turn>, String) {
                 match session.write(|timeline| shell.poll(timeline)).0 {
                     Status::Ready => break,
                     Status::Sleeping(at) | Status::Waiting(at) => session.timeline_mut().seek(at),
-                    status => assert_eq!(status, Status::Busy),
+                    Status::Busy => {}
+                    status @ (Status::Reading | Status::NeedsHost | Status::Exited(_)) => {
+                        panic!("the line did not finish: {status:?}")
+                    }
                 }
             }
         }
