@@ -172,7 +172,7 @@ fn failed_expectation_exits_with_1_and_shows_the_observed_value() {
     let dir = dir_with_file("broken", "a.ron", &scenario(FAILING));
     let output = prova(&["run", "a.ron"], &dir);
     assert_eq!(process_exit_code(&output), 1);
-    for part in ["dokuz kopya", "beklenen", "görülen", "istenen 9, hazır 2"] {
+    for part in ["dokuz kopya", "beklenen", "en az 9 kopyayla", "görülen: 2 hazır"] {
         assert!(stdout_text(&output).contains(part), "{part}\n{}", stdout_text(&output));
     }
 }

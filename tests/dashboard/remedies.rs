@@ -241,12 +241,13 @@ fn chain_does_not_end_at_a_step_that_the_replay_cleared() {
     keys(&mut app, "g 100s enter");
     ask_why(&mut app, Kind::Deployment, ObjectKey::new("default", "web"));
     let text = text_when_idle(&mut app);
-    assert!(text.contains("cause: at 40"), "{text}");
+    let cause = text.lines().find(|line| line.contains("cause: at 40")).expect(&text);
+    assert!(cause.contains("set resources"), "{text}");
     assert!(!format!("{:?}", app.screen().headline).contains("cordon"), "{text}");
     keys(&mut app, "w");
     let text = text_when_idle(&mut app);
     let (answer, _) = text.split_once("Events about this object").expect(&text);
-    assert!(answer.contains("set resources") && !answer.contains("What led to it"), "{text}");
+    assert!(!answer.contains("kubectl cordon") && !answer.contains("What led to it"), "{text}");
 }
 
 #[test]

@@ -79,10 +79,25 @@ impl Explainer<'_> {
         let progress = is_progress.then(|| self.latest_fact(subject)).flatten();
         let recorded = problem.recorded_causes().and_then(|causes| causes.into_iter().max());
 
-        let starts = [cause, progress, recorded];
+        let creation = cause.is_none().then(|| self.creation_of_unscheduled_pod(problem)).flatten();
+
+        let starts = [cause, progress, recorded, creation];
         let mut chains =
             starts.into_iter().flatten().map(|start| self.chain_of_episode(start, Some(problem)));
         chains.find(|chain| self.leads_to_origin(chain, findings)).unwrap_or_default()
+    }
+
+    /// A pod without a node has lacked one since its creation. If nothing else is recorded, that is where its
+    /// problem began, for example with the preemption of the pod that it replaces.
+    fn creation_of_unscheduled_pod(&self, problem: &Finding) -> Option<FactId> {
+        let mut findings = flatten([problem]).into_iter();
+        let (_, pending) = findings.find(|(_, one)| one.condition == Condition::PodUnscheduled)?;
+        let (kind, key) = pending.object.as_ref().filter(|(kind, _)| *kind == Kind::Pod)?;
+        let creation = self.creation(self.end(), (*kind, key))?;
+        let chain = self.chain(creation, false).into_iter();
+        let causes = chain.take_while(|link| link.relation.is_causal());
+        let root = causes.filter(|link| link.is_fact).last()?;
+        (!self.is_installation(root.fact)).then_some(creation)
     }
 
     /// The chain of a group's latest election, if it leads back to the cause of one of these findings.

@@ -90,7 +90,11 @@ impl<'r> Explainer<'r> {
         let is_behind = if let Expectation::Requests(spec) = expectation {
             spec.pods_at_least? > u64::try_from(replicas).ok()?
         } else {
-            depends_on_replicas(predicate_of(expectation)?, replicas, is_well)
+            let predicate = predicate_of(expectation)?;
+            // Pods that are still starting do not explain why there are too many.
+            let is_excess = matches!(expectation, Expectation::Never(_))
+                && matches!(predicate, Predicate::Ready(_) | Predicate::Available(_));
+            depends_on_replicas(predicate, replicas, is_well || is_excess)
         };
         is_behind.then_some(workload)
     }
