@@ -92,7 +92,7 @@ fn no_stop_tells_what_has_not_happened_yet() {
     );
     assert!(stops.last().expect("a stop").sentence().contains("no longer lost"), "{text}");
 
-    let rate = r#"curve([(at: "30s", rps: 1), (at: "40s", rps: 1), (at: "60s", rps: 7)])"#;
+    let rate = r#"curve([(at: "0s", rps: 1), (at: "10s", rps: 1), (at: "30s", rps: 7)])"#;
     let traffic =
         format!(r#"traffic: [(name: "c", service: "frontend", start: "30s", rate: {rate})]"#);
     let stops = all_stops(load_plan(&format!(
@@ -241,7 +241,7 @@ fn second_outage_has_a_stop_but_the_repetitions_of_a_fault_have_none() {
 
 #[test]
 fn answer_joins_only_its_own_command() {
-    let steps = r#"(at: "10s", do: etcdctl("move-leader 3")), (at: "20s", do: partition([etcd(1)], [etcd(2), etcd(3)])),
+    let steps = r#"(at: "10s", do: etcdctl("move-leader 2")), (at: "20s", do: partition([etcd(1)], [etcd(2), etcd(3)])),
         (at: "21s", do: etcdctl("put color red --endpoints=etcd-1")), (at: "25950ms", do: etcdctl("put color green --endpoints=etcd-3"))"#;
     let stops =
         all_stops(load_plan(&format!(r#"(title: "t", until: "30s", {ETCD}, steps: [{steps}])"#)));

@@ -29,9 +29,12 @@ impl Story {
     ) -> Option<&mut StoryLine> {
         let window = if is_well { RECOVERY_WINDOW } else { CONSEQUENCE_WINDOW };
         let tone = if is_well { LineSeverity::Good } else { LineSeverity::Bad };
-        self.timeline.line_to_extend(at, window, |line| {
-            line.tone == tone && matches!(line.object, Some((Kind::Node, _))) && line.concerns(node)
-        })
+        self.timeline.line_to_extend(at, window, |line| is_node_line(line, node, tone))
+    }
+
+    fn has_just_recovered(&mut self, node: &str, at: SimTime) -> bool {
+        let is_recovery = |line: &StoryLine| is_node_line(line, node, LineSeverity::Good);
+        self.timeline.latest(at.saturating_sub(RECOVERY_WINDOW), is_recovery).is_some()
     }
 
     pub(super) fn on_node_fact(&mut self, fact: StoryFact<'_>) {
@@ -70,7 +73,8 @@ impl Story {
             return;
         }
         // A recovered node loses its taints as a matter of course, so that gets no stop.
-        if self.is_unfolded() && condition.is_some() && !is_added {
+        let is_routine = condition.is_some() && !is_added;
+        if self.is_unfolded() && is_routine && self.has_just_recovered(fact.name(), fact.at) {
             return;
         }
         match (condition, self.node_line(fact.name(), fact.at, !is_added)) {
@@ -111,6 +115,10 @@ impl Story {
             self.timeline.add(line);
         }
     }
+}
+
+fn is_node_line(line: &StoryLine, node: &str, tone: LineSeverity) -> bool {
+    line.tone == tone && matches!(line.object, Some((Kind::Node, _))) && line.concerns(node)
 }
 
 /// Whether the node's kubelet has ever posted a status. The removal of the `not-ready` taint does not prove
