@@ -59,9 +59,12 @@ fn line_of_the_log_never_changes_after_random_interventions() {
 pub(crate) fn play(scenario: &'static str, lines: &[(u64, &str)], until: u64) -> Intervened {
     let mut intervened = Intervened::open(scenario);
     keys(&mut intervened.app, "1");
-    for (second, line) in lines {
-        intervened.go_to(SimTime::from_secs(*second));
-        intervened.enter(line);
+    // Going to the same second again would rewind to before its first action.
+    for simultaneous in lines.chunk_by(|one, next| one.0 == next.0) {
+        intervened.go_to(SimTime::from_secs(simultaneous[0].0));
+        for (_, line) in simultaneous {
+            intervened.enter(line);
+        }
     }
     intervened.go_to(SimTime::from_secs(until));
     intervened
