@@ -161,8 +161,7 @@ fn a_stuck_rollout_names_the_new_pod_and_the_strategy() {
         ["rollout", "9 CPU", "maxUnavailable"].iter().all(|word| text.contains(word)),
         "{text}"
     );
-    // No recorded cause links the edit to the lack of room, so only a replay names it.
-    assert_eq!(chain(&explanation), "");
+    assert!(chain(&explanation).contains("kubectl set resources"));
     assert_eq!(super::episodes::told_steps(&run, "deployment/web").causes, [40]);
 }
 
