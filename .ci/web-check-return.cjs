@@ -86,6 +86,57 @@ const DASHBOARD = {
     await shows(page, "#stored", "dropped.yaml");
   },
 
+  async "reopened: a run that has slept past its end keeps that end"(profile) {
+    const page = await openDashboard(profile, FIRST_POD);
+    await page.focus("#screen");
+    await enter(page, ':do crash(node("n1"))', /branch 2/i);
+    await page.click("#kubectl");
+    await enter(page, "sleep 400; echo is-$((1 + 1))", "is-2");
+    const before = await rest(page);
+    await reload(page);
+    assert.deepEqual(await rest(page), before);
+  },
+
+  async "reopened: a write before an action opens a branch"(profile) {
+    const page = await openDashboard(profile, FIRST_POD);
+    await page.focus("#screen");
+    await enter(page, ':do crash(node("n1"))', /branch 2/i);
+    await rest(page);
+    await reload(page);
+    await page.focus("#screen");
+    await enter(page, ":goto 10s", "10.0");
+    await page.click("#kubectl");
+    await enter(page, "kubectl create configmap instead", "created");
+    assert.match(await page.innerText("#rows"), /branch 3/i);
+  },
+
+  async "reopened: a bookmark and the namespace return"(profile) {
+    const page = await openDashboard(profile, FIRST_POD);
+    await page.focus("#screen");
+    await enter(page, ":mark my-moment", "my-moment");
+    await page.click("#kubectl");
+    await enter(page, "kubectl config set-context --current --namespace=kube-public", "modified");
+    await rest(page);
+    await reload(page);
+    await page.click("#kubectl");
+    await enter(page, "kubectl create configmap a -o jsonpath=namespace:{.metadata.namespace}", /namespace:\w/);
+    assert.match(await page.innerText("#rows"), /namespace:kube-public/);
+    await page.keyboard.press("Escape");
+    await enter(page, ":marks", "my-moment");
+  },
+
+  async "the projector moves by stops"(profile) {
+    const page = await openDashboard(profile, "scenario=leader-election&at=59s");
+    await page.focus("#screen");
+    await page.keyboard.type(":projector\n");
+    for (const sentence of ["crashed", "election timer runs out", "is a candidate", "votes for"]) {
+      await page.keyboard.press("ArrowRight");
+      await shows(page, "#rows", sentence);
+    }
+    await page.keyboard.press("PageUp");
+    await shows(page, "#rows", "is a candidate");
+  },
+
   async "a dropped manifest with errors is stored, and a cut-off dump is reported"(profile) {
     const page = await openDashboard(profile, "home");
     await drop(page, "dump.yaml", `${POD.replace("name: mine", 'name: dumped\n  uid: a\n  resourceVersion: "812"')}status: [`);
