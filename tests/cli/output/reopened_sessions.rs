@@ -58,6 +58,47 @@ fn prompt_files_are_private_move_with_the_folder_and_make_way_for_newer_ones() {
 }
 
 #[test]
+fn renamed_session_keeps_its_files_also_when_its_old_name_is_used_again() {
+    let dir = test_dir("renamed-session");
+    run("prova shell --save lab.ron", "kubectl create cm a; echo first > f\n", &dir);
+    std::fs::rename(dir.join("lab.ron"), dir.join("week1.ron")).unwrap();
+    assert_eq!(run("prova shell --resume week1.ron", "cat f\n", &dir), "first\n");
+
+    run("prova shell --save lab.ron", "kubectl create cm b\n", &dir);
+    assert_eq!(run("prova shell --resume week1.ron", "cat f\n", &dir), "first\n");
+    assert_eq!(run("prova shell --resume lab.ron", "test -e f || echo none\n", &dir), "none\n");
+}
+
+#[test]
+fn damaged_record_of_the_files_is_reported_and_kept() {
+    let dir = test_dir("damaged-prompt-files");
+    run("prova shell --save lab.ron", "echo precious > f\n", &dir);
+    let folder = dir.join(".prova/prompt-files");
+    let record =
+        super::file_names(&folder).into_iter().find(|name| name.ends_with(".json")).unwrap();
+    let text = read(&folder, &record);
+    write_file(&folder, &record, &text[..text.len() - 5]);
+
+    let notes = stderr_text(&assert_exits(0, &mut command(CONTINUE, &dir), "echo new > g\n"));
+    let kept =
+        super::file_names(&folder).into_iter().find(|name| name.ends_with(".bozuk")).unwrap();
+    assert!(notes.contains(&kept) && read(&folder, &kept).contains("precious"), "{notes}");
+}
+
+#[test]
+fn deleted_token_and_deleted_file_are_not_stored() {
+    let dir = test_dir("deleted-secrets");
+    let script = "kubectl config set-credentials x --token=sesame; echo sesame > d; sleep 2\n\
+                  kubectl config delete-user x; rm d; sleep 2; echo again > d; kubectl create ns a\n";
+    run("prova shell --save lab.ron", script, &dir);
+    assert!(!read(&dir, "lab.ron").contains("sesame"), "{}", read(&dir, "lab.ron"));
+    let folder = dir.join(".prova/prompt-files");
+    let records: String =
+        super::file_names(&folder).iter().map(|name| read(&folder, name)).collect();
+    assert!(records.contains("again") && !records.contains("sesame"), "{records}");
+}
+
+#[test]
 fn dashboard_reopens_its_session_with_its_files_and_in_the_same_file() {
     let dir = test_dir("reopened-dashboard");
     run("prova dashboard green.ron --at 20s --plain", "K\necho kept-$((6 * 7)) > a\n", &dir);

@@ -1,5 +1,7 @@
 //! Renders a branch of a session as a scenario that replays to the same digest, and that opens as the same session.
 
+use serde_json::Value;
+
 use crate::kernel::SimTime;
 use crate::scenario::insert_source_entry::{append_list_entries, field_span, with_field};
 
@@ -9,6 +11,27 @@ use super::saved::{BranchNotes, MARKER};
 /// Formats a time as the value of a scenario's `until` or `clock`.
 pub fn format_time_field(time: SimTime) -> String {
     format!("\"{}\"", time.since(SimTime::ZERO))
+}
+
+/// Gives each version of a kubeconfig the `users` of the last one, so that a token which was deleted is not saved.
+/// An earlier version that kubectl did not write, as JSON, is left out.
+fn with_latest_users(versions: &[(SimTime, String)]) -> Vec<(u64, String)> {
+    let Some(((last_at, last), earlier)) = versions.split_last() else { return Vec::new() };
+    let parse = |text: &str| serde_json::from_str::<Value>(text).ok().filter(Value::is_object);
+    let users = parse(last).map(|config| config["users"].clone());
+
+    let mut saved = Vec::new();
+    for (at, text) in earlier {
+        let Some((mut config, users)) = parse(text).zip(users.as_ref()) else { continue };
+        if config["users"] == *users {
+            saved.push((at.as_nanos(), text.clone()));
+        } else {
+            config["users"] = users.clone();
+            saved.push((at.as_nanos(), config.to_string()));
+        }
+    }
+    saved.push((last_at.as_nanos(), last.clone()));
+    saved
 }
 
 /// The methods with a `number` are about that branch, which must exist.
@@ -38,12 +61,11 @@ impl Session {
         let branch = &self.branches[number];
         let scenario_end = self.scenario_end.filter(|end| *end < self.end_of(number));
         let bookmarks = branch.timeline.user_bookmarks.iter();
-        let kubeconfigs = branch.own_kubeconfigs().iter();
         BranchNotes {
             has_fixed_end: self.scenario_end.is_none(),
             scenario_end: scenario_end.map(SimTime::as_nanos),
             bookmarks: bookmarks.map(|(name, at)| (name.clone(), at.as_nanos())).collect(),
-            kubeconfigs: kubeconfigs.map(|(at, text)| (at.as_nanos(), text.clone())).collect(),
+            kubeconfigs: with_latest_users(branch.own_kubeconfigs()),
         }
     }
 

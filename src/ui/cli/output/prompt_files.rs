@@ -33,6 +33,23 @@ const MAX_READ_BYTES: u64 = 16 << 20;
 struct StoredFiles {
     versions: Vec<StoredVersion>,
     hidden: HiddenFiles,
+    /// The session's file when it was closed, by which the files are found if it is renamed.
+    closed: Option<ClosedSession>,
+}
+
+#[derive(Deserialize, Serialize)]
+struct ClosedSession {
+    name_in_workspace: String,
+    fingerprint: String,
+}
+
+crate::ui_texts::texts! {
+    enum PromptFilesText {
+        Unreadable {
+            tr: "Bu oturumun komut satırındaki dosyaları okunamadı ({why}); bozuk kayıt şurada duruyor: {file}",
+            en: "The prompt's files of this session cannot be read ({why}); the damaged record is kept as {file}",
+        },
+    }
 }
 
 /// What the working folder held under each name when the session first wrote that name; see [`disk_state`].
@@ -96,29 +113,54 @@ pub(crate) struct PromptFiles {
     /// The stored bytes that were last read or written, which are none for a session without files.
     known_bytes: Vec<u8>,
     has_failed: bool,
+    /// The record that could not be parsed, if the user has not been told of it yet.
+    damaged: Option<DamagedRecord>,
+}
+
+#[derive(Debug)]
+struct DamagedRecord {
+    kept_as: PathBuf,
+    error: serde_json::Error,
 }
 
 impl PromptFiles {
     /// Reads the files of a saved session. A session of an earlier release has none.
     pub(crate) fn read(session: &str) -> PromptFiles {
         let known_bytes = std::fs::read(store_path(session)).unwrap_or_default();
-        let bytes = if known_bytes.is_empty() { read_beside(session) } else { known_bytes.clone() };
-        let stored: StoredFiles = serde_json::from_slice(&bytes).unwrap_or_default();
+        let stored = if known_bytes.is_empty() {
+            read_beside(session).or_else(|| read_of_renamed(session)).unwrap_or_default()
+        } else {
+            match serde_json::from_slice(&known_bytes) {
+                Ok(stored) => stored,
+                Err(error) => {
+                    let path = store_path(session);
+                    let kept_as = set_aside(&path, &known_bytes, "bozuk").unwrap_or(path);
+                    let damaged = Some(DamagedRecord { kept_as, error });
+                    return PromptFiles { damaged, ..PromptFiles::default() };
+                }
+            }
+        };
         let versions = stored.versions.into_iter().map(StoredVersion::into_version).collect();
         PromptFiles { versions, hidden: stored.hidden, known_bytes, ..PromptFiles::default() }
     }
 
+    /// Whether [`PromptFiles::restore`] has nothing to restore or to report.
     pub(crate) fn is_empty(&self) -> bool {
-        self.versions.is_empty()
+        self.versions.is_empty() && self.damaged.is_none()
     }
 
     pub(crate) const fn revision(&self) -> u64 {
         self.revision
     }
 
-    /// Gives the files to a shell whose clock stands at `now`. Returns a message for each that had to be renamed.
+    /// Gives the files to a shell whose clock stands at `now`. Returns a message for each that had to be renamed, or for a
+    /// damaged record.
     pub(crate) fn restore(&mut self, shell: &mut Workstation, now: SimTime) -> Vec<String> {
         let mut messages = Vec::new();
+        if let Some(DamagedRecord { kept_as, error }) = self.damaged.take() {
+            let args = [("why", error.to_string()), ("file", kept_as.display().to_string())];
+            messages.push(PromptFilesText::Unreadable.fill(shell.lang, &args));
+        }
         for (name, hidden) in self.hidden.clone() {
             let state = disk_state(&name);
             if state.is_some()
@@ -191,12 +233,17 @@ impl PromptFiles {
 
     /// Stores the files with the session's own file, if they have changed. Returns the warning for the first failure
     /// of a series.
-    pub(crate) fn keep_with(&mut self, session: &str, lang: Lang) -> Option<String> {
+    pub(crate) fn keep_with(
+        &mut self,
+        session: &str,
+        is_closed: bool,
+        lang: Lang,
+    ) -> Option<String> {
         let state = Some((session.to_owned(), self.revision));
-        if self.kept == state {
+        if self.kept == state && !is_closed {
             return None;
         }
-        match self.write(session) {
+        match self.write(session, is_closed) {
             Ok(bytes) => {
                 (self.kept, self.known_bytes, self.has_failed) = (state, bytes, false);
                 None
@@ -211,7 +258,7 @@ impl PromptFiles {
 
     /// Stores the files with a copy or a branch of the session. An error is ignored, because the session has them too.
     pub(crate) fn copy_to(&self, session: &str) {
-        let _ = self.write(session);
+        let _ = self.write(session, true);
     }
 
     /// Call this when another session has been moved from the file `old` to `new`. Its files go with it.
@@ -223,16 +270,26 @@ impl PromptFiles {
 
     /// Returns the bytes that were written. The write is atomic, but does not wait for the disk, because a script
     /// may change a file in every line.
-    fn write(&self, session: &str) -> io::Result<Vec<u8>> {
+    fn write(&self, session: &str, is_closed: bool) -> io::Result<Vec<u8>> {
         let path = store_path(session);
+        // An earlier session of this name may have been renamed, and still needs its files.
+        let is_first_write = self.kept.as_ref().is_none_or(|(kept, _)| kept != session);
+        if is_first_write
+            && let Ok(other) = std::fs::read(&path)
+            && other != self.known_bytes
+        {
+            set_aside(&path, &other, "json")?;
+        }
         if self.versions.is_empty() {
-            // An earlier session of this name may have left files.
             remove_files_of(session);
             return Ok(Vec::new());
         }
 
+        let closed = is_closed.then(|| fingerprint_of(session)).flatten().map(|fingerprint| {
+            ClosedSession { name_in_workspace: name_in_workspace(session), fingerprint }
+        });
         let stored =
-            StoredFiles { versions: self.versions_to_store(), hidden: self.hidden.clone() };
+            StoredFiles { versions: self.versions_to_store(), hidden: self.hidden.clone(), closed };
         let bytes = serde_json::to_vec(&stored)?;
         let folder = PathBuf::from(locate(FOLDER));
         // The rules in `.prova/.gitignore` may be those of an earlier release.
@@ -278,13 +335,43 @@ fn store_path(session: &str) -> PathBuf {
 
 /// Reads the files of a session that is opened from outside its workspace, which is the folder that holds the
 /// session or its `.prova`.
-fn read_beside(session: &str) -> Vec<u8> {
-    let session = Path::new(session);
+fn read_beside(session: &str) -> Option<StoredFiles> {
+    let session = Path::new(session).canonicalize().ok()?;
     let read = |workspace: &Path| {
         let name = session.strip_prefix(workspace).ok()?.to_str()?.replace('\\', "/");
-        std::fs::read(workspace.join(store_name(&name))).ok()
+        read_record(&workspace.join(store_name(&name)))
     };
-    session.ancestors().skip(1).take(2).find_map(read).unwrap_or_default()
+    session.ancestors().skip(1).take(2).find_map(read)
+}
+
+/// Reads the files of a session that was closed with these contents under another name, which no longer has them.
+fn read_of_renamed(session: &str) -> Option<StoredFiles> {
+    let entries = std::fs::read_dir(locate(FOLDER)).ok()?;
+    let contents = fingerprint_of(session)?;
+    let is_renamed = |closed: &ClosedSession| {
+        closed.fingerprint == contents
+            && fingerprint_of(&locate(&closed.name_in_workspace)).as_ref() != Some(&contents)
+    };
+    let mut records = entries.flatten().filter_map(|entry| read_record(&entry.path()));
+    records.find(|stored| stored.closed.as_ref().is_some_and(is_renamed))
+}
+
+fn read_record(path: &Path) -> Option<StoredFiles> {
+    serde_json::from_slice(&std::fs::read(path).ok()?).ok()
+}
+
+fn fingerprint_of(file: &str) -> Option<String> {
+    // A pipe can be read only once.
+    let bytes = Path::new(file).is_file().then(|| std::fs::read(file).ok())??;
+    Some(fingerprint(&String::from_utf8_lossy(&bytes)))
+}
+
+/// Renames a record after its contents, so that no session replaces it. Returns its new path.
+fn set_aside(path: &Path, bytes: &[u8], extension: &str) -> io::Result<PathBuf> {
+    let name = format!("kept-{}.{extension}", fingerprint(&String::from_utf8_lossy(bytes)));
+    let kept_as = path.with_file_name(name);
+    std::fs::rename(path, &kept_as)?;
+    Ok(kept_as)
 }
 
 /// Identifies what the working folder holds under a name. Unlike a modification time, this survives a copy of the

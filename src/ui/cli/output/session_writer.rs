@@ -48,8 +48,8 @@ pub(crate) trait StoredSession {
         Ok(None)
     }
 
-    /// Stores the prompt's files with the session's file, which has just been written.
-    fn keep_prompt_files(&mut self);
+    /// Stores the prompt's files with the session's file, which has just been written, for the last time if `is_closed`.
+    fn keep_prompt_files(&mut self, is_closed: bool);
 
     /// Saves the branches that the user has left, chooses the session's file, and passes its text to `store`.
     /// `previous` is the file that this session wrote last.
@@ -182,7 +182,7 @@ impl SessionWriter {
         if !is_saved {
             result?;
         }
-        session.keep_prompt_files();
+        session.keep_prompt_files(true);
         self.rescue.remove();
         Ok(())
     }
@@ -226,7 +226,7 @@ impl SessionWriter {
         if !saved.is_some_and(|saved| self.append(&saved, &session.state())) {
             self.rewrite(session)?;
         }
-        session.keep_prompt_files();
+        session.keep_prompt_files(false);
 
         self.saved = Some(SavedState::of(&session.state()));
         self.saved_at = Some(Instant::now());

@@ -278,9 +278,9 @@ impl StoredSession for NamedSession<'_> {
         Ok(name.and_then(|name| atomic_write::lock_existing_file(Path::new(name))))
     }
 
-    fn keep_prompt_files(&mut self) {
+    fn keep_prompt_files(&mut self, is_closed: bool) {
         if let Some(name) = self.names.session.as_deref().filter(|_| self.names.owns_file) {
-            self.names.warnings.extend(self.files.keep_with(name, self.lang));
+            self.names.warnings.extend(self.files.keep_with(name, is_closed, self.lang));
         }
     }
 

@@ -212,11 +212,12 @@ impl StoredSession for DashboardSession<'_> {
         atomic_write::acquire_state_dir_lock().map(Some).map_err(|error| self.describe(error))
     }
 
-    fn keep_prompt_files(&mut self) {
+    fn keep_prompt_files(&mut self, is_closed: bool) {
         let file = self.files.fallback.as_ref().map_or_else(session_file, |(file, _)| file.clone());
         // If the current branch has no text, the file holds another session.
         if self.has_text() {
-            self.files.warning = self.files.prompt.keep_with(&file, self.app.look().lang);
+            self.files.warning =
+                self.files.prompt.keep_with(&file, is_closed, self.app.look().lang);
         }
     }
 

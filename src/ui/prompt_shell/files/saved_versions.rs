@@ -68,8 +68,14 @@ impl Workstation {
     /// has no earlier versions here, because it may have held a Secret.
     pub fn file_versions(&self) -> Vec<FileVersion> {
         let Some((_, latest)) = self.files.history.last() else { return Vec::new() };
-        let (mut versions, mut previous) = (Vec::new(), &Changes::new());
+        let mut versions: Vec<FileVersion> = Vec::new();
+        let mut previous = &Changes::new();
         for (at, changes) in &self.files.history {
+            for (path, change) in previous {
+                if change.is_some() && changes.get(path).is_none_or(Option::is_none) {
+                    versions.retain(|version| version.path != *path);
+                }
+            }
             for (path, change) in changes {
                 if path == KUBECONFIG || previous.get(path) == Some(change) {
                     continue;
