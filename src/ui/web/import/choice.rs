@@ -58,6 +58,15 @@ impl Choice {
     }
 }
 
+/// Whether a file only ever grows, so that a longer text cannot be an earlier one.
+pub(super) fn is_record(name: &str) -> bool {
+    name.starts_with(RUN_PREFIX) || is_journal(name)
+}
+
+fn is_journal(name: &str) -> bool {
+    exercise_of(name).is_some() && file_name(name) == incident_journal::FILE
+}
+
 /// Whether the text `new` of the file `name` has all the work of `old`.
 pub(super) fn contains(name: &str, new: &str, old: &str) -> bool {
     if name.starts_with(RUN_PREFIX) {
@@ -65,7 +74,7 @@ pub(super) fn contains(name: &str, new: &str, old: &str) -> bool {
             .zip(StoredRun::parse(old))
             .is_some_and(|(new, old)| new.contains(&old));
     }
-    if exercise_of(name).is_some() && file_name(name) == incident_journal::FILE {
+    if is_journal(name) {
         return continues_journal(new, old);
     }
     let mut new_lines = new.lines();

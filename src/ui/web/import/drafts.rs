@@ -144,11 +144,10 @@ impl Import<'_> {
         if let Some(typed) = &typed {
             let choice = self.choose_text(path, typed, &draft.text);
             side = choice.side();
-            let (stays, leaves) = side.pick((typed, &draft.text), (&draft.text, typed));
-            let is_kept = !contains(path, stays, leaves);
+            let is_kept = self.needs_kept_version(path, typed, &draft.text, side);
             if is_kept {
                 let suffix = side.pick(IMPORTED_SUFFIX, REPLACED_SUFFIX);
-                self.host.store.keep_version(path, suffix, leaves);
+                self.host.store.keep_version(path, suffix, side.pick(&draft.text, typed));
             }
             self.report.add(Outcome::Chosen(choice), label, is_kept);
         } else {

@@ -10,7 +10,7 @@ use prova_scenario::source::InMemorySources;
 use prova_ui_texts::Lang;
 
 use super::Import;
-use super::choice::{Choice, Side, contains};
+use super::choice::{Choice, Side};
 use super::report::Outcome;
 use crate::grader::has_work;
 use crate::sessions::SESSION_STEM;
@@ -68,11 +68,10 @@ impl Import<'_> {
         let side = if here.is_some() { side } else { Side::Imported };
         let mut is_kept = false;
         if let Some(here) = &here {
-            let (stays, leaves) = side.pick((here.as_str(), imported), (imported, here));
-            is_kept = !contains(name, stays, leaves);
+            is_kept = self.needs_kept_version(name, here, imported, side);
             if is_kept {
                 let suffix = side.pick(IMPORTED_SUFFIX, REPLACED_SUFFIX);
-                self.host.store.keep_version(name, suffix, leaves);
+                self.host.store.keep_version(name, suffix, side.pick(imported, here));
             }
         }
         if self.host.store.user_text(name) == Some(imported) {

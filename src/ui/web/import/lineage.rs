@@ -10,7 +10,7 @@ use prova_course::learner_progress::fingerprint;
 use serde_json::json;
 
 use super::Import;
-use super::choice::{Side, longer_text};
+use super::choice::{Side, contains, is_record, longer_text};
 use super::drafts::Draft;
 use crate::host::BrowserHost;
 use crate::own_files::TYPED_MANIFEST;
@@ -75,6 +75,22 @@ impl Import<'_> {
         let descends =
             (self.own_lineage.has(name, imported), self.imported_lineage.has(name, here));
         Side::only(descends.0, descends.1).or_else(|| longer_text(name, here, imported))
+    }
+
+    /// Whether the text that gives way to that of `side` needs a kept version. The user may have made her text by
+    /// deleting lines from the imported one, so it needs one unless the import descends from it.
+    pub(super) fn needs_kept_version(
+        &self,
+        name: &str,
+        here: &str,
+        imported: &str,
+        side: Side,
+    ) -> bool {
+        if side == Side::Here {
+            return !contains(name, here, imported);
+        }
+        let is_earlier = is_record(name) || self.imported_lineage.has(name, here);
+        !(is_earlier && contains(name, imported, here))
     }
 
     /// Records that the file `name` now descends from the text of the imported file `source`.

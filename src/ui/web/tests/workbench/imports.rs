@@ -97,6 +97,19 @@ fn a_journal_that_continues_another_replaces_it_on_either_side() {
 }
 
 #[test]
+fn a_text_that_was_shortened_since_an_export_without_lineage_is_kept() {
+    let mut home = Bench::open(exercise("01-a"));
+    let longer = format!("{}# a remark\n", tickets(2));
+    home.send(json!({"do": "save", "files": {"bilet.yaml": longer}}));
+    let earlier = home.files.clone();
+    home.check_tickets(2);
+
+    home.import_from(&earlier);
+    let mut texts = home.kept().into_iter().chain([TICKETS]).map(|name| &home.files[name]);
+    assert!(texts.any(|text| *text == tickets(2)), "{:?}", home.kept());
+}
+
+#[test]
 fn a_shorter_journal_stays_if_only_it_passes() {
     let mut home = Bench::open(exercise("03-x"));
     home.run(&format!("{REPAIR}\ncheck"));
