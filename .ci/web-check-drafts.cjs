@@ -247,7 +247,7 @@ async function importSolution(page, base, file) {
   await page.click("#files");
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.click("#import")]);
   await chooser.setFiles(file);
-  const warning = page.locator("#messages > [data-topic=import]", { hasText: `${TICKETS.file}.eski` });
+  const warning = page.locator("#messages > [data-topic=import]", { hasText: /has replaced it: 01-a [^]*Kept versions/ });
   await warning.waitFor();
   await page.click("#home");
   // The page asks for its address half a second after a frame, which must not dismiss the warning.
@@ -275,7 +275,7 @@ async function handInWork(visitor, base, program) {
 
     await saveAnswer(page, base, TICKETS, "start");
     await exportWork(page, edited);
-    await page.locator("#messages > [data-topic=export]", { hasText: `no longer pass: ${TICKETS.id}.` }).waitFor();
+    await page.locator("#messages > [data-topic=export]", { hasText: "no longer pass: 01-a " }).waitFor();
     await badgeShows(page, base, "the present answer fails");
     if (program) assert.deepEqual(grade(program, folder, "class"), ["ada passed passed", "ben failed passed"]);
     console.log("  broke a solved answer, and was warned by the export and by the badge");

@@ -224,8 +224,8 @@ const READING = {
     await search(page, "quorum");
     await follow(page, page.locator("#sonuclar li", { hasText: "Glossary" }));
     assert.match(page.url(), /#.*quorum/);
-    await search(page, "nobody brought back");
-    await follow(page, page.locator("#sonuclar li", { hasText: "nobody brought back" }));
+    await search(page, "counts five violins");
+    await follow(page, page.locator("#sonuclar li", { hasText: "counts five violins" }));
   },
 
   async "24 a phone shows the glossary's meanings and the dashboard's pods"(profile) {
