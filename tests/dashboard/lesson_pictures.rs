@@ -22,7 +22,7 @@ struct Pictures {
     screen: String,
     /// The sentences of `--plain`.
     plain: String,
-    /// The wide and the narrow figure.
+    /// The site's figure of the same moment, in its wide and its narrow layout.
     figures: [FigureFrame; 2],
 }
 

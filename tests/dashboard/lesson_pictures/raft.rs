@@ -160,7 +160,7 @@ fn map_and_raft_view_use_one_word_for_a_role() {
                 panic!("a map")
             };
             assert_eq!(map.etcd[2].role, word);
-            // The map, the Raft view, and its table.
+            // These keys open the map, the Raft view and the table of that view.
             for view in ["1", "5", "t"] {
                 keys(&mut app, view);
                 let text = screen_text(&mut app);

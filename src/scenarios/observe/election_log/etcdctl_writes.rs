@@ -12,7 +12,7 @@ use crate::raft::{Index, Position};
 use crate::wire::etcd::{Command, EtcdRequest, Mutation, PutRequest, RequestOp};
 use crate::wire::recorded_command::RecordedCommand;
 
-/// The number of commands, and of entries, that are kept.
+/// Limits both the recorded `etcdctl` commands and the Raft log entries that they wrote.
 const MAX_WRITES: usize = 256;
 
 /// A put, delete or transaction of `etcdctl` that a leader has appended to its log.
