@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use prova_course::grading_seeds::find_lowest;
+use prova_course::shown_solutions::MARKER_FILE;
 use prova_kernel::SimTime;
 use prova_observe::format_trace_lines;
 use prova_runner::{ForkPoints, Run, RunOptions, SharedPrefix};
@@ -60,7 +61,7 @@ fn lucky_answer_is_provisional_and_fails_on_the_same_seed_with_any_number_of_thr
 
 #[test]
 fn answers_with_the_same_plan_share_their_seeds_and_other_answers_do_not() {
-    let dir = test_dir("shared-seeds");
+    let dir = test_dir("shared-runs");
     let start = write_lucky_course(&dir);
     let commented = format!("// My answer.\n{}", start.replace("title:", "\n  title:"));
     let pinned = start.replace("spec: {containers", "spec: {nodeName: n2, containers");
@@ -77,17 +78,57 @@ fn answers_with_the_same_plan_share_their_seeds_and_other_answers_do_not() {
     let shared = dir.join("shared");
     std::fs::create_dir(&shared).unwrap();
     let count_seeds = |student: &str| {
-        let line = "learn 30-a --once --json --course ../../course --shared-seeds ../../shared";
+        let line = "learn 30-a --once --json --course ../../course --shared-runs ../../shared";
         let (_, json) = run_prova(line, &[], &dir.join("class").join(student));
         let json: serde_json::Value = serde_json::from_str(&json).expect(&json);
         json["exercises"][0]["seeds"]["of"].clone()
     };
     assert_eq!(count_seeds("ada"), 20);
     let file = std::fs::read_dir(&shared).unwrap().next().unwrap().unwrap().path();
-    std::fs::write(&file, "[[], []]").unwrap();
+    std::fs::write(&file, r#"[[], [{"name": "away", "demand": ""}]]"#).unwrap();
     assert_eq!(["ben", "cem"].map(count_seeds), [2, 20]);
     std::fs::write(&file, "[[], [").unwrap();
     assert_eq!(count_seeds("ben"), 20);
+}
+
+#[test]
+fn equal_answers_share_a_passing_grade_and_keep_their_own_remarks() {
+    let dir = test_dir("shared-grades");
+    let start = write_lucky_course(&dir);
+    let pinned = start.replace("spec: {containers", "spec: {nodeName: n2, containers");
+    let answers = [
+        ("ada", pinned.clone()),
+        ("ben", format!("// My answer.\n{pinned}")),
+        ("cem", pinned.replace("nodeName: n2", "nodeName: n3")),
+        ("dan", pinned.replace("nodeName: n2", "nodeName: n1")),
+    ];
+    for (student, answer) in &answers {
+        write_file(&dir, &format!("{student}/alistirmalar/30-a/scenario.ron"), answer);
+    }
+    write_file(&dir, &format!("ben/alistirmalar/30-a/{MARKER_FILE}"), "");
+    std::fs::create_dir(dir.join("shared")).unwrap();
+    let grade = |student: &str, options: &[&str]| {
+        let line = "learn 30-a --once --json --course ../course --shared-runs ../shared";
+        let (_, json) = run_prova(line, options, &dir.join(student));
+        serde_json::from_str::<serde_json::Value>(&json).expect(&json)["exercises"][0].take()
+    };
+    let files = || std::fs::read_dir(dir.join("shared")).unwrap().map(|file| file.unwrap().path());
+
+    assert_eq!(grade("dan", &[])["result"], "failed");
+    assert_eq!(files().count(), 0, "a failure on the first seed is not stored");
+
+    // A name that no run gives shows who reads the stored grade.
+    assert_eq!(grade("ada", &[])["result"], "passed");
+    for file in files() {
+        let text = std::fs::read_to_string(&file).unwrap();
+        std::fs::write(file, text.replace(r#""away""#, r#""stored""#)).unwrap();
+    }
+    let grades = [("ada", &[][..]), ("ben", &[]), ("cem", &[]), ("ada", &["--class", "word"])]
+        .map(|(student, options)| grade(student, options));
+    let names = grades.each_ref().map(|grade| &grade["checks"][0]["name"]);
+    assert_eq!(names, ["stored", "stored", "away", "away"]);
+    assert_eq!([&grades[0]["solution_shown"], &grades[1]["solution_shown"]], [false, true]);
+    assert_ne!(grades[0]["remarks"], grades[1]["remarks"]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Grades a submission with additional random seeds, in parallel. The result does not depend on the number of
 //! threads.
 
+use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -82,8 +83,7 @@ pub fn run_seeds(
 
 /// A cache key for [`run_seeds`]. With one build of Prova and one course, equal keys mean equal results.
 ///
-/// It covers the whole plan, so it does not depend on comments, layout or the order of keys. The hash is
-/// cryptographic, because a student could otherwise write an answer with the key of a passing one.
+/// It covers the whole plan, so it does not depend on comments, layout or the order of keys.
 pub fn identify_runs(
     exercise: &Exercise,
     work: &Submission,
@@ -91,7 +91,23 @@ pub fn identify_runs(
     lang: Lang,
 ) -> String {
     let plan = if let Submission::Scenario(parsed) = work { Some(&parsed.0) } else { None };
-    let hash = Sha256::digest(format!("{:?}", (&exercise.id, seeds, lang, plan)));
+    cache_key(&(&exercise.id, seeds, lang, plan))
+}
+
+/// A cache key for a whole grade, with the secret seeds of `class`. Unlike [`identify_runs`], it also covers the
+/// scenario as it was written, because an exercise may protect parts of that.
+pub fn identify_grade(
+    exercise: &Exercise,
+    work: &Submission,
+    class: Option<&str>,
+    lang: Lang,
+) -> String {
+    cache_key(&(&exercise.id, class, lang, work))
+}
+
+/// The hash is cryptographic, because a student could otherwise write an answer with the key of a passing one.
+fn cache_key(inputs: &dyn Debug) -> String {
+    let hash = Sha256::digest(format!("{inputs:?}"));
     hash.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 

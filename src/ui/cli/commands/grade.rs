@@ -177,7 +177,7 @@ fn grade_exercises(
         runs_programs,
         wants_reviews,
         // If no folder can be made, each student's grade reports that.
-        shared_seeds: archive::create_temporary_folder().ok(),
+        shared_runs: archive::create_temporary_folder().ok(),
         lang,
     };
     let progress = progress_bar(found.students.len() * known.len(), screen);

@@ -24,7 +24,7 @@ use crate::cli::exercises::learn_subcommands::{
 };
 use crate::cli::exercises::{
     grade_workspace, incident_review, incident_shell, learner_program_runner, learner_workspace,
-    line_mode, repair_progress, shared_seeds, verify_chapters, verify_course,
+    line_mode, repair_progress, shared_runs, verify_chapters, verify_course,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -57,8 +57,8 @@ struct LearnArgs {
     /// Whether the JSON output includes the incident's review. By default, it is included if the incident is
     /// solved or skipped.
     review: Option<bool>,
-    /// The folder in which the processes of one `prova grade` share the results of seeds.
-    shared_seeds: Option<String>,
+    /// The folder in which the processes of one `prova grade` share the results of their runs.
+    shared_runs: Option<String>,
     /// Check once and exit.
     once: bool,
     /// Print a machine-readable grade instead of a verdict.
@@ -97,7 +97,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "skip", Some("atla"), HelpText::LearnSkip))
         .arg(number_option(lang, ("retry", "yeniden"), ReviewText::RetryHelp))
         .arg(review_arg())
-        .arg(clap::Arg::new(shared_seeds::OPTION).long(shared_seeds::OPTION).hide(true))
+        .arg(clap::Arg::new(shared_runs::OPTION).long(shared_runs::OPTION).hide(true))
         .arg(flag(lang, "once", Some("bir-kez"), HelpText::LearnOnce))
         .arg(flag(lang, "json", None, HelpText::LearnJson).requires("report"))
         .arg(
@@ -141,7 +141,7 @@ pub(super) fn run_with_id(
         skip: matches.get_flag("skip"),
         retry: shared_options::integer_value(matches, "retry"),
         review: matches.try_get_one("review").ok().flatten().copied(),
-        shared_seeds: matches.try_get_one(shared_seeds::OPTION).ok().flatten().cloned(),
+        shared_runs: matches.try_get_one(shared_runs::OPTION).ok().flatten().cloned(),
         once: matches.get_flag("once"),
         json: matches.get_flag("json"),
         class: shared_options::string_value(matches, "class")
@@ -186,7 +186,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
         };
         let seeds = grade_workspace::SeedOptions {
             class: args.class.as_deref(),
-            shared_folder: args.shared_seeds.as_deref().map(std::path::Path::new),
+            shared_folder: args.shared_runs.as_deref().map(std::path::Path::new),
         };
         return grade_workspace::grade_exercises(&ids, seeds, args.review, screen);
     }

@@ -4,6 +4,7 @@
 //! exercise's manifests, and the scenario that a program claims to have run. A changed exercise or a shown
 //! solution is reported next to the result and never changes it.
 
+use std::ops::RangeInclusive;
 use std::path::Path;
 
 use serde_json::{Value, json};
@@ -11,7 +12,9 @@ use serde_json::{Value, json};
 use crate::course::embedded_assets::WorkspaceSources;
 use crate::course::exercise_attempt::{MORE_SEEDS, class_seeds, first_seed};
 use crate::course::exercise_revision::{RevisionStatus, workspace_path};
-use crate::course::grading_seeds::SeedResults;
+use crate::course::grading_seeds::{
+    SeedFailures, SeedResults, identify_grade, identify_runs, run_seeds,
+};
 use crate::course::{Exercise, Submission, grade_submission, load_submission, ron_loader};
 use crate::course::{ExerciseState, LearnerProgress, learner_progress, review, shown_solutions};
 use crate::scenario::source::Sources as _;
@@ -21,8 +24,9 @@ use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::answer_sources::AnswerSources;
 use crate::cli::exercises::learner_workspace::PROGRESS_FILE;
-use crate::cli::exercises::shared_seeds::run_seeds_once;
-use crate::cli::exercises::{learn_subcommands, learner_program_runner, started_revision};
+use crate::cli::exercises::{
+    learn_subcommands, learner_program_runner, shared_runs, started_revision,
+};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::CliScreen;
@@ -36,7 +40,7 @@ pub(crate) const CLASS_ENV_VAR: &str = "PROVA_CLASS";
 pub(crate) struct SeedOptions<'a> {
     /// The word of `--class`, from which the secret seeds are derived.
     pub(crate) class: Option<&'a str>,
-    /// The folder in which the processes of one `prova grade` share the results of seeds.
+    /// The folder in which the processes of one `prova grade` share the results of their runs.
     pub(crate) shared_folder: Option<&'a Path>,
 }
 
@@ -126,7 +130,7 @@ fn grade_file(
     let revision = started_revision::read_revision(exercise)
         .refine_with_submission(exercise, submission.as_ref().ok());
     let mut grade = match submission {
-        Ok(submission) => grade_readable_file(exercise, (&submission, revision), seeds, lang)?,
+        Ok(submission) => grade_once(exercise, (&submission, revision), seeds, lang)?,
         Err(grade) => grade,
     };
     // The answer may fail only because invalid bytes were replaced, so leave it ungraded.
@@ -163,6 +167,45 @@ fn solution_remark(exercise: &Exercise) -> Option<GradeCommandText> {
     }
     shown_solutions::is_pasted_solution(exercise, &exercise.learner_text(&disk))
         .then_some(GradeCommandText::SolutionPasted)
+}
+
+/// Like [`grade_readable_file`], but reuses the grade of an equal submission that has passed. A failure is not
+/// reused, because it may name a line of the student's own file.
+fn grade_once(
+    exercise: &Exercise,
+    (submission, revision): (&Submission, RevisionStatus),
+    seeds: SeedOptions<'_>,
+    lang: Lang,
+) -> Result<Value, String> {
+    let name = || identify_grade(exercise, submission, seeds.class, lang);
+    let file = seeds.shared_folder.map(|folder| folder.join(name()));
+    if let Some(grade) = shared_runs::read(file.as_deref()) {
+        return Ok(grade);
+    }
+
+    // The revision changes only the messages of failed checks.
+    let grade = grade_readable_file(exercise, (submission, revision), seeds, lang)?;
+    if grade["result"] == "passed" {
+        shared_runs::store(file.as_deref(), &grade);
+    }
+    Ok(grade)
+}
+
+/// Like [`run_seeds`], but reuses what another process has stored in `folder`.
+fn run_seeds_once(
+    folder: Option<&Path>,
+    (exercise, submission): (&Exercise, &Submission),
+    seeds: RangeInclusive<u64>,
+    lang: Lang,
+) -> Result<SeedFailures, String> {
+    let file = folder.map(|folder| folder.join(identify_runs(exercise, submission, &seeds, lang)));
+    if let Some(failures) = shared_runs::read(file.as_deref()) {
+        return Ok(failures);
+    }
+
+    let failures = run_seeds(exercise, submission, seeds, lang)?;
+    shared_runs::store(file.as_deref(), &failures);
+    Ok(failures)
 }
 
 /// Grades a submission that loaded successfully.

@@ -12,7 +12,7 @@ pub(super) mod lesson_progress_file;
 pub(super) mod line_mode;
 mod print_verdict;
 pub(super) mod repair_progress;
-pub(super) mod shared_seeds;
+pub(super) mod shared_runs;
 pub(super) mod started_revision;
 pub(super) mod user_data;
 pub(super) mod verify_chapters;

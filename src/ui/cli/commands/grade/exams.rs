@@ -90,7 +90,7 @@ pub(super) fn grade_exams(
         course: screen.course.clone(),
         runs_programs: false,
         wants_reviews: matches.contains_id("html"),
-        shared_seeds: None,
+        shared_runs: None,
         lang,
     };
     let progress = progress_bar(class.len(), screen);

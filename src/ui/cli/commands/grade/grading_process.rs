@@ -14,7 +14,7 @@ use crate::course::Exercise;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use crate::cli::exercises::{grade_workspace, shared_seeds};
+use crate::cli::exercises::{grade_workspace, shared_runs};
 use crate::cli::output::temporary_dirs::TempDir;
 
 /// The timeout for grading one exercise or exam file.
@@ -29,8 +29,8 @@ pub(super) struct SubprocessGrader {
     /// Whether to generate a review of the student's commands in each incident. Each review runs in a
     /// separate process, so that its failure cannot affect a grade.
     pub(super) wants_reviews: bool,
-    /// The folder in which the processes share the results of seeds.
-    pub(super) shared_seeds: Option<TempDir>,
+    /// The folder in which the processes share the results of their runs.
+    pub(super) shared_runs: Option<TempDir>,
     pub(super) lang: Lang,
 }
 
@@ -52,19 +52,24 @@ impl SubprocessGrader {
     }
 
     fn run_grading_process(&self, folder: &Path, id: &str, is_review: bool) -> io::Result<Value> {
-        let mut command =
-            self.build_command(&["learn", id, "--once", &format!("--review={is_review}")])?;
         // Without its own exercises folder, a copy inside the teacher's workspace would be graded by that workspace.
         std::fs::create_dir_all(folder.join(crate::course::embedded_assets::WORKSPACE_DIR))?;
+        let mut command = self.build_learn_command(id, is_review)?;
         command.current_dir(folder);
-        if let Some(shared) = &self.shared_seeds {
-            command
-                .arg(format!("--{}", shared_seeds::OPTION))
-                .arg(std::path::absolute(shared.path())?);
-        }
         self.run_for_report(command, |report| {
             report["exercises"].as_array()?.iter().find(|grade| grade["id"] == id).cloned()
         })
+    }
+
+    fn build_learn_command(&self, id: &str, is_review: bool) -> io::Result<Command> {
+        let mut command =
+            self.build_command(&["learn", id, "--once", &format!("--review={is_review}")])?;
+        if let Some(shared) = &self.shared_runs {
+            command
+                .arg(format!("--{}", shared_runs::OPTION))
+                .arg(std::path::absolute(shared.path())?);
+        }
+        Ok(command)
     }
 
     /// Grades an exam file, and returns the result of each part. `options` are passed to `prova grade`.
@@ -132,5 +137,34 @@ impl SubprocessGrader {
             command.arg("--course").arg(std::path::absolute(course)?);
         }
         Ok(command)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cli::commands::argument_parsing::parse_command_line;
+    use crate::cli::commands::grade::archive::create_temporary_folder;
+
+    #[test]
+    fn the_processes_of_a_grade_and_of_its_review_get_the_shared_folder() {
+        let shared = create_temporary_folder().expect("a folder");
+        let folder = std::path::absolute(shared.path()).expect("a path").display().to_string();
+        let grader = SubprocessGrader {
+            class: None,
+            course: None,
+            runs_programs: false,
+            wants_reviews: true,
+            shared_runs: Some(shared),
+            lang: Lang::En,
+        };
+
+        for is_review in [false, true] {
+            let command = grader.build_learn_command("01-a", is_review).expect("a command");
+            let mut words = vec!["prova".to_owned()];
+            words.extend(command.get_args().map(|word| word.display().to_string()));
+            let parsed = parse_command_line(&words, Lang::En).expect("a valid command line");
+            assert_eq!(parsed.matches.get_one(shared_runs::OPTION), Some(&folder));
+        }
     }
 }
