@@ -21,6 +21,7 @@
 //! | `etcdctl` | etcdctl as a process |
 //! | `steps` | `:do`, and the journaling of steps |
 //! | `step_advice` | the `:do` line that replaces a refused command |
+//! | `run_processes` | the turn of the shell's processes |
 //! | `shell_events` | the events of the shell's processes |
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `output` | what a command prints |
@@ -59,6 +60,7 @@ mod output;
 mod pager;
 mod programs;
 mod refusals;
+mod run_processes;
 mod settings;
 mod shell_events;
 mod status;
@@ -70,9 +72,8 @@ mod write_limits;
 
 use std::collections::BTreeMap;
 
-use prova_shell::{Flavour, Host, Lookup, Pid, ProcessTable, Spawn, Stdin, signals};
+use prova_shell::{Pid, ProcessTable, Spawn, Stdin, signals};
 
-use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::course::Exercise;
 use crate::course::exercise_revision::workspace_path;
 use crate::kernel::{SimTime, Span};
@@ -87,7 +88,7 @@ use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
 pub use kubectl::separate_exec;
 pub use output::{Output, screen_text};
-use programs::{Job, PROGRAMS};
+use programs::Job;
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::{LineEditor, MAX_HISTORY_ENTRIES};
 pub use status::{Status, last_job_turn, next_job_turn};
@@ -460,39 +461,5 @@ impl Workstation {
         is_active
             || self.limit_writes(false, timeline, Self::poll_foreground_requests)
             || timeline.run().now() != now
-    }
-
-    /// Runs the processes on a copy of the files, which is discarded if they access a file that has not been
-    /// loaded.
-    fn run_processes(&mut self) -> bool {
-        let (mut table, offset) = (self.table.clone(), self.rewound_seconds * 1_000_000_000);
-        let (progress, volume) = self.files.with_copy(|files| {
-            table.run(&mut Host {
-                now: self.now.as_nanos().saturating_add(offset),
-                epoch_seconds: EPOCH_UNIX_SECS.cast_signed() - self.rewound_seconds.cast_signed(),
-                files,
-                hostname: "workstation",
-                flavour: Flavour::Gnu,
-                dialect: prova_shell::Dialect::Unknown,
-                models: None,
-                lookup: &|name| {
-                    if PROGRAMS.contains(&name) { Lookup::External } else { Lookup::Simulated }
-                },
-            })
-        });
-        let needed = self.files.needed_paths(&volume, &progress.events);
-        if !needed.iter().all(|path| self.ensure_loaded(path)) {
-            return true;
-        }
-        self.table = table;
-        self.files.commit(volume, self.now);
-        if !self.windows_paths.is_empty() {
-            let names = self.unsaved_files().join(" ");
-            self.hint_at_windows_path(&names);
-        }
-        self.wake_at = progress.wake_at.map(|at| SimTime::from_nanos(at.saturating_sub(offset)));
-        let is_active = !progress.events.is_empty();
-        progress.events.into_iter().for_each(|event| self.handle_event(event));
-        is_active
     }
 }

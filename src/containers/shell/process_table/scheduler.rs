@@ -6,6 +6,7 @@
 use super::process::Wait;
 use super::{Body, Context, Process, ProcessTable, Revision};
 use crate::command::{Outcome, Step, Stop};
+use crate::files::Files;
 use crate::host::{Host, Progress, Stream, signals};
 use crate::limits::{BURST_STEPS, BYTES_PER_STEP, STEPS_PER_SECOND};
 use crate::streams::Buffer;
@@ -19,8 +20,26 @@ impl ProcessTable {
     /// Runs until every process is blocked. Everything happens at the time `host.now`. To simulate a longer
     /// period, call this once for each [`Progress::wake_at`].
     pub fn run(&mut self, host: &mut Host) -> Progress {
+        self.refill_budgets(host.now);
+        while let Some(index) = self.next_process(host.now, &host.files) {
+            self.turns += 1;
+            self.processes[index].turn = self.turns;
+            self.take_turn(index, host);
+        }
+        self.record_exhausted_budgets();
+        self.progress()
+    }
+
+    /// Wakes the processes that are due at `now`. Returns whether [`Self::run`] would then run no process and
+    /// report no event.
+    pub fn is_idle_at(&mut self, now: u64, files: &Files<'_>) -> bool {
+        self.refill_budgets(now);
+        self.next_process(now, files).is_none() && self.events.is_empty()
+    }
+
+    fn refill_budgets(&mut self, now: u64) {
         for session in self.sessions.values_mut() {
-            let steps = host.now.saturating_sub(session.refilled_at) / NANOS_PER_STEP;
+            let steps = now.saturating_sub(session.refilled_at) / NANOS_PER_STEP;
             // An exhausted budget is refilled only after one second's worth of steps has accrued, regardless
             // of how often `run` is called.
             let total = session.steps.saturating_add_unsigned(steps);
@@ -29,20 +48,16 @@ impl ProcessTable {
                 session.refilled_at += steps * NANOS_PER_STEP;
             }
         }
-        loop {
-            self.sweep();
-            self.wake(host.now, (host.files.version(), self.signal_count));
-            let ready = self.processes.iter().enumerate().filter(|(_, process)| {
-                self.is_ready(process) && (process.wait.is_urgent || self.steps_left(process) > 0)
-            });
-            let Some((index, _)) = ready.min_by_key(|(_, process)| process.turn) else {
-                self.record_exhausted_budgets();
-                return self.progress();
-            };
-            self.turns += 1;
-            self.processes[index].turn = self.turns;
-            self.take_turn(index, host);
-        }
+    }
+
+    /// Wakes the processes that are due, and returns the index of the one that has waited longest for its turn.
+    fn next_process(&mut self, now: u64, files: &Files<'_>) -> Option<usize> {
+        self.sweep();
+        self.wake(now, (files.version(), self.signal_count));
+        let ready = self.processes.iter().enumerate().filter(|(_, process)| {
+            self.is_ready(process) && (process.wait.is_urgent || self.steps_left(process) > 0)
+        });
+        ready.min_by_key(|(_, process)| process.turn).map(|(index, _)| index)
     }
 
     fn steps_left(&self, process: &Process) -> i64 {

@@ -79,7 +79,10 @@ pub(crate) fn handle(
     };
     let journaled = Request::new("POST", path).with_body(JSON, &encoding::request_to_json(&sent));
     let journaled = Request { caller: request.caller.clone(), ..journaled };
-    OutsideRequest::prepare(env, &journaled)?;
+    // The workstation's request is already authorized, and names no pod that could be missing.
+    if info.path != WORKSTATION_PATH {
+        OutsideRequest::prepare(env, &journaled)?;
+    }
     Ok(RequestOutcome::Write(journaled))
 }
 
