@@ -1,5 +1,7 @@
 //! Caveats for programs in pods that call the API server without permission.
 
+use std::cell::LazyCell;
+
 use super::container_commands::inline_mounted_script;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatField, CaveatKind};
@@ -128,7 +130,7 @@ pub(super) fn wrong_namespace_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> 
     if dangling.is_empty() {
         return Vec::new();
     }
-    let policy = RbacPolicy::of(objects.iter().copied());
+    let policy = LazyCell::new(|| RbacPolicy::of(objects.iter().copied()));
     let mut caveats = Vec::new();
     for object in objects.iter().filter(|object| object.pod_spec().is_some()) {
         let account = object.pod_spec().map(service_account_name).unwrap_or_default();

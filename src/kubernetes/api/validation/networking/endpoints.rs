@@ -8,7 +8,7 @@ use core::net::IpAddr;
 use crate::api::Unstructured;
 use crate::api::name_syntax::is_port_number;
 
-use super::ip_addresses::ip_error;
+use super::ip_addresses::parse_ip;
 use crate::validation::pods::pod::PORT_RANGE;
 use crate::validation::{FieldError, indexed_items, str_field};
 
@@ -43,10 +43,10 @@ pub(crate) fn check_endpoints(endpoints: &Unstructured, errors: &mut Vec<FieldEr
 
 /// Rejects unspecified, loopback and link-local addresses.
 pub(crate) fn check_address(text: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
-    if let Some(detail) = ip_error(text) {
-        return errors.push(FieldError::invalid_text(at(), text, detail));
-    }
-    let Ok(address) = text.parse::<IpAddr>() else { return };
+    let address = match parse_ip(text) {
+        Ok(address) => address,
+        Err(detail) => return errors.push(FieldError::invalid_text(at(), text, detail)),
+    };
     let (link_local, local_multicast) = match address {
         IpAddr::V4(v4) => (v4.is_link_local(), v4.octets()[..3] == [224, 0, 0]),
         IpAddr::V6(v6) => (v6.is_unicast_link_local(), v6.segments()[0] & 0xff0f == 0xff02),

@@ -62,11 +62,17 @@ pub(crate) fn is_ipv4_mapped(address: IpAddr) -> bool {
 
 /// Source: `IsValidIPForLegacyField`.
 pub(crate) fn ip_error(text: &str) -> Option<&'static str> {
-    let Some(address) = parse_ip_sloppy(text) else { return Some(INVALID_IP) };
-    if text.parse::<IpAddr>().is_err() {
-        return Some("must not have leading 0s");
+    parse_ip(text).err()
+}
+
+/// Errors: see [`ip_error`].
+pub(crate) fn parse_ip(text: &str) -> Result<IpAddr, &'static str> {
+    match text.parse() {
+        Ok(address) if is_ipv4_mapped(address) => Err("must not be an IPv4-mapped IPv6 address"),
+        Ok(address) => Ok(address),
+        Err(_) if parse_ip_sloppy(text).is_some() => Err("must not have leading 0s"),
+        Err(_) => Err(INVALID_IP),
     }
-    is_ipv4_mapped(address).then_some("must not be an IPv4-mapped IPv6 address")
 }
 
 /// Source: `IsValidCIDRForLegacyField`.
