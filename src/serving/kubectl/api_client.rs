@@ -1,6 +1,7 @@
 //! Requests to the API server.
 
 use prova_apimachinery::message::{Caller, JSON, Request, Response};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
@@ -32,6 +33,10 @@ pub(crate) fn with_query(target: &str, parameters: &[(&str, &str)]) -> String {
 }
 
 pub(crate) fn decode_json_body(body: &[u8]) -> Result<Value> {
+    decode_body(body)
+}
+
+fn decode_body<T: DeserializeOwned>(body: &[u8]) -> Result<T> {
     serde_json::from_slice(body)
         .or_else(|error| fail(format!("cannot decode the response: {error}")))
 }
@@ -117,7 +122,11 @@ impl Context<'_> {
     }
 
     pub(crate) fn send(&mut self, request: Request) -> Result<Value> {
-        decode_json_body(&self.send_with_retries(&request, IoRequest::Send)?.body)
+        self.send_typed(&request)
+    }
+
+    pub(crate) fn send_typed<T: DeserializeOwned>(&mut self, request: &Request) -> Result<T> {
+        decode_body(&self.send_with_retries(request, IoRequest::Send)?.body)
     }
 
     pub(crate) fn get(&mut self, target: &str) -> Result<Value> {

@@ -4,12 +4,11 @@ use std::sync::Arc;
 
 use prova_api::command_failure::ErrorDetail;
 use prova_apimachinery::message::Request;
-use serde_json::Value;
+use serde::Deserialize;
 
 use crate::context::Context;
 use crate::error::{Result, fail_without_target};
 use crate::go_formatting::{quote, url_encode};
-use crate::json_field_access::JsonFieldAccess;
 
 const AGGREGATED_ACCEPT: &str =
     "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
@@ -88,37 +87,85 @@ pub(crate) struct Discovery {
     pub(crate) stale_versions: Vec<String>,
 }
 
+/// The fields of an aggregated discovery document that kubectl reads.
+///
+/// Source: kubernetes/api:apidiscovery/v2/types.go.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct GroupList {
+    items: Vec<Group>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Group {
+    metadata: Metadata,
+    versions: Vec<Version>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Metadata {
+    name: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Version {
+    version: String,
+    freshness: String,
+    resources: Vec<Resource>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Resource {
+    resource: String,
+    singular_resource: String,
+    response_kind: ResponseKind,
+    scope: String,
+    subresources: Vec<Subresource>,
+    short_names: Vec<String>,
+    categories: Vec<String>,
+    verbs: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct ResponseKind {
+    kind: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Subresource {
+    subresource: String,
+}
+
 impl Discovery {
-    fn add_groups(&mut self, list: &Value) {
-        for group in list.array_at("items") {
-            for version in group.array_at("versions") {
-                let api_version = format!("{}/{}", group.name(), version.str_at("version"));
-                if version.str_at("freshness") == "Stale" {
-                    self.stale_versions.push(api_version);
-                    continue;
-                }
-                self.api_versions.push(api_version.trim_start_matches('/').to_owned());
-                let resources = version.array_at("resources").iter();
-                for entry in resources.filter(|entry| !entry.str_at("responseKind.kind").is_empty())
-                {
-                    let texts =
-                        |key| entry.strings_at(key).into_iter().map(str::to_owned).collect();
-                    self.resources.push(Arc::new(ApiResource {
-                        group: group.name().to_owned(),
-                        version: version.str_at("version").to_owned(),
-                        kind: entry.str_at("responseKind.kind").to_owned(),
-                        plural: entry.str_at("resource").to_owned(),
-                        singular: entry.str_at("singularResource").to_owned(),
-                        is_namespaced: entry.str_at("scope") == "Namespaced",
-                        has_scale: entry
-                            .array_at("subresources")
-                            .iter()
-                            .any(|s| s["subresource"] == "scale"),
-                        short_names: texts("shortNames"),
-                        categories: texts("categories"),
-                        verbs: texts("verbs"),
-                    }));
-                }
+    fn add_group(&mut self, Group { metadata, versions }: Group) {
+        for Version { version, freshness, mut resources } in versions {
+            let api_version = format!("{}/{version}", metadata.name);
+            if freshness == "Stale" {
+                self.stale_versions.push(api_version);
+                continue;
+            }
+
+            self.api_versions.push(api_version.trim_start_matches('/').to_owned());
+            resources.retain(|entry| !entry.response_kind.kind.is_empty());
+            for entry in resources {
+                self.resources.push(Arc::new(ApiResource {
+                    group: metadata.name.clone(),
+                    version: version.clone(),
+                    kind: entry.response_kind.kind,
+                    plural: entry.resource,
+                    singular: entry.singular_resource,
+                    is_namespaced: entry.scope == "Namespaced",
+                    has_scale: entry.subresources.iter().any(|sub| sub.subresource == "scale"),
+                    short_names: entry.short_names,
+                    categories: entry.categories,
+                    verbs: entry.verbs,
+                }));
             }
         }
     }
@@ -201,13 +248,15 @@ impl Context<'_> {
         if let Some(discovery) = &self.replay.discovery {
             return Ok(discovery.clone());
         }
-        let lists = self.run_unlogged(|cx| {
+        let lists: [GroupList; 2] = self.run_unlogged(|cx| {
             let request =
                 |path| Request { accept: AGGREGATED_ACCEPT.into(), ..Request::new("GET", path) };
-            Ok([cx.send(request("/api"))?, cx.send(request("/apis"))?])
+            Ok([cx.send_typed(&request("/api"))?, cx.send_typed(&request("/apis"))?])
         })?;
         let mut discovery = Discovery::default();
-        lists.iter().for_each(|list| discovery.add_groups(list));
+        for group in lists.into_iter().flat_map(|list| list.items) {
+            discovery.add_group(group);
+        }
         Ok(self.replay.discovery.insert(Arc::new(discovery)).clone())
     }
 }

@@ -1,24 +1,21 @@
 //! Serves the discovery documents, plain and aggregated, and the OpenAPI documents.
 //!
-//! Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `APIResourceList`;
-//! kubernetes/api:apidiscovery/v2/types.go.
+//! Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `APIResourceList`.
+
+mod aggregated;
 
 use std::cmp::Reverse;
 
 use prova_api::Kind;
-use prova_apimachinery::message::{JSON, Response};
+use prova_apimachinery::message::Response;
 use prova_apimachinery::{openapi, openapi_v2};
 use prova_kernel::StableSort as _;
 use serde_json::{Value, json};
 
 use crate::served_resources::{self, ServedResource};
 use crate::{
-    RestContext, api_server_reachability, content_negotiation, resource_metrics, reviews,
-    status_responses, version,
+    RestContext, api_server_reachability, resource_metrics, reviews, status_responses, version,
 };
-
-const AGGREGATED_GROUP: &str = "apidiscovery.k8s.io";
-const AGGREGATED_KIND: &str = "APIGroupDiscoveryList";
 
 const VERBS: [&str; 8] =
     ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
@@ -137,36 +134,15 @@ impl DiscoveryEntry {
         }
         all
     }
-
-    /// Converts the entry to an `APIResourceDiscovery`.
-    fn to_aggregated(&self) -> Value {
-        let response_kind = |kind: &str, group: Option<&str>| {
-            let version = if group.is_some() { "v1" } else { "" };
-            json!({"group": group.unwrap_or_default(), "version": version, "kind": kind})
-        };
-        let mut json = self.with_aliases(json!({
-            "resource": self.plural, "singularResource": self.singular, "verbs": self.verbs,
-            "responseKind": response_kind(&self.kind, None),
-            "scope": if self.namespaced { "Namespaced" } else { "Cluster" },
-        }));
-        let subresources = self.subresources.iter().map(|subresource| {
-            let (kind, group) = self.subresource_kind(subresource);
-            json!({
-                "subresource": subresource, "responseKind": response_kind(&kind, group),
-                "verbs": served_resources::subresource_verbs(subresource),
-            })
-        });
-        if !self.subresources.is_empty() {
-            json["subresources"] = subresources.collect();
-        }
-        json
-    }
 }
 
-/// Lists all resources, sorted by API group, then by version with the preferred version first, and then by
-/// name.
-fn discovery_entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
-    let mut all: Vec<DiscoveryEntry> = served_resources::list_served_resources(env)
+/// Lists the resources of the wanted API groups, sorted by group, then by version with the preferred version first,
+/// and then by name.
+fn discovery_entries(
+    env: RestContext<'_>,
+    is_wanted: &dyn Fn(&str) -> bool,
+) -> Vec<DiscoveryEntry> {
+    let mut all: Vec<DiscoveryEntry> = served_resources::list_served_resources(env, is_wanted)
         .into_iter()
         .map(DiscoveryEntry::from_resource)
         .collect();
@@ -181,6 +157,7 @@ fn discovery_entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
             DiscoveryEntry::for_metrics("pods", "PodMetrics"),
         ]);
     }
+    all.retain(|entry| is_wanted(&entry.group));
     all.stable_sort_by_key(|entry| {
         let DiscoveryEntry { group, version, plural, .. } = entry;
         (group_rank(group), group.clone(), version_rank(version), version.clone(), plural.clone())
@@ -223,10 +200,9 @@ pub(crate) fn serve_core_group(
     path: &[&str],
     accept: &str,
 ) -> Result<Response, Response> {
-    let mut entries = discovery_entries(env);
-    entries.retain(|entry| entry.group.is_empty());
+    let entries = discovery_entries(env, &str::is_empty);
     match path {
-        [] => Ok(aggregated_response(env, &entries, accept)?.unwrap_or_else(|| {
+        [] => Ok(aggregated::response(env, &entries, accept)?.unwrap_or_else(|| {
             let versions = json!({
                 "kind": "APIVersions", "versions": ["v1"], "serverAddressByClientCIDRs": [],
             });
@@ -243,14 +219,12 @@ pub(crate) fn serve_named_groups(
     path: &[&str],
     accept: &str,
 ) -> Result<Response, Response> {
-    let mut entries = discovery_entries(env);
     let is_requested =
         |index: usize, name: &str| path.get(index).is_none_or(|segment| *segment == name);
-    entries.retain(|entry| {
-        !entry.group.is_empty() && is_requested(0, &entry.group) && is_requested(1, &entry.version)
-    });
+    let mut entries = discovery_entries(env, &|group| !group.is_empty() && is_requested(0, group));
+    entries.retain(|entry| is_requested(1, &entry.version));
     match path {
-        [] => Ok(aggregated_response(env, &entries, accept)?.unwrap_or_else(|| {
+        [] => Ok(aggregated::response(env, &entries, accept)?.unwrap_or_else(|| {
             let groups: Value = chunk_by_group(&entries).map(api_group).collect();
             Response::json(
                 200,
@@ -292,12 +266,6 @@ fn resource_list_response(group_version: &str, entries: &[DiscoveryEntry]) -> Re
     Response::json(200, &list)
 }
 
-/// Moves a large value into an object. `json!` would copy it.
-fn with_field(mut object: Value, name: &str, value: Value) -> Value {
-    object[name] = value;
-    object
-}
-
 /// Whether the server behind an aggregated group does not answer. Discovery then marks its version as stale.
 ///
 /// Simplified: the mark follows the server at once, and upstream only at its next download of the document.
@@ -306,52 +274,11 @@ fn is_unavailable(env: RestContext<'_>, group: &str) -> bool {
     group == resource_metrics::GROUP && !api_server_reachability::can_reach_metrics_server(env)
 }
 
-/// The aggregated document, if the client prefers it.
-fn aggregated_response(
-    env: RestContext<'_>,
-    entries: &[DiscoveryEntry],
-    accept: &str,
-) -> Result<Option<Response>, Response> {
-    let range = content_negotiation::negotiate_media_range(accept, |range| {
-        (range.kind, range.group, range.version) == (AGGREGATED_KIND, AGGREGATED_GROUP, "v2")
-    })?;
-    if range.kind.is_empty() {
-        return Ok(None);
-    }
-    let version = |entries: &[DiscoveryEntry]| {
-        let resources: Value = entries.iter().map(DiscoveryEntry::to_aggregated).collect();
-        let version = entries.first().map(|entry| &entry.version);
-        let is_stale = entries.first().is_some_and(|entry| is_unavailable(env, &entry.group));
-        let freshness = if is_stale { "Stale" } else { "Current" };
-        with_field(
-            json!({"version": version, "resources": [], "freshness": freshness}),
-            "resources",
-            resources,
-        )
-    };
-    let item = |entries: &[DiscoveryEntry]| {
-        let name = entries.first().map(|entry| &entry.group).filter(|name| !name.is_empty());
-        let metadata = name.map_or_else(|| json!({}), |name| json!({"name": name}));
-        with_field(
-            json!({"metadata": metadata}),
-            "versions",
-            chunk_by_version(entries).map(version).collect(),
-        )
-    };
-    let list = json!({
-        "kind": AGGREGATED_KIND, "apiVersion": format!("{AGGREGATED_GROUP}/v2"), "metadata": {},
-    });
-    let list = with_field(list, "items", chunk_by_group(entries).map(item).collect());
-    let content_type = format!("{JSON};g={AGGREGATED_GROUP};v=v2;as={AGGREGATED_KIND}");
-    Ok(Some(Response { content_type, ..Response::json(200, &list) }))
-}
-
 /// Serves `/`, which lists the non-resource paths.
 pub(crate) fn serve_root_paths(env: RestContext<'_>) -> Response {
     let fixed = "/api /api/v1 /apis /healthz /livez /openapi/v2 /openapi/v3 /readyz /version";
     let mut paths: Vec<String> = fixed.split(' ').map(str::to_owned).collect();
-    for DiscoveryEntry { group, version, .. } in
-        discovery_entries(env).iter().filter(|entry| !entry.group.is_empty())
+    for DiscoveryEntry { group, version, .. } in discovery_entries(env, &|group| !group.is_empty())
     {
         paths.extend([format!("/apis/{group}"), format!("/apis/{group}/{version}")]);
     }
@@ -375,7 +302,7 @@ fn open_api_resources(env: RestContext<'_>) -> Vec<openapi::OpenApiResource> {
         plural: resource.plural,
         namespaced: resource.namespaced,
     };
-    served_resources::list_served_resources(env).into_iter().map(describe).collect()
+    served_resources::list_served_resources(env, &|_| true).into_iter().map(describe).collect()
 }
 
 /// Serves `/openapi/v3` and its documents.

@@ -2,7 +2,7 @@
 //!
 //! Source: kubernetes/apiserver:pkg/endpoints/handlers/response.go `transformResponseObject`.
 
-use prova_api::{Kind, Object};
+use prova_api::{Kind, Object, Pod};
 use prova_apimachinery::message::{Request, Response};
 use serde_json::{Value, json};
 
@@ -196,6 +196,10 @@ impl ResponseFormat {
         object: &Object,
     ) -> Value {
         let served = || {
+            let shape = if self.is_table() { self.row_object } else { Some(self.shape) };
+            let is_partial = shape == Some(ResponseShape::Metadata);
+            let stripped = is_partial.then(|| without_spec_and_status(object)).flatten();
+            let object = stripped.as_ref().unwrap_or(object);
             let mut json = convert::to_response_json(resource, object, env.time_offset);
             crate::aggregated_roles::fill_rules(env, object, &mut json);
             crate::derived::control_plane_flags::fill_command(env, object, &mut json);
@@ -230,4 +234,12 @@ impl ResponseFormat {
         partial["metadata"] = served["metadata"].take();
         partial
     }
+}
+
+/// A pod with only its metadata, so that a long list converts no more than it returns. `None` if the served
+/// metadata depends on other fields, as `managedFields` does on the status. Other kinds are seldom numerous.
+fn without_spec_and_status(object: &Object) -> Option<Object> {
+    let metadata = &object.as_kind::<Pod>()?.metadata;
+    let is_managed = metadata.rest.at("/metadata/managedFields").is_some();
+    (!is_managed).then(|| Pod { metadata: metadata.clone(), ..Pod::default() }.into())
 }

@@ -231,13 +231,19 @@ pub(crate) fn find(
         .filter(|resource| resource.group == group && resource.plural == plural)
 }
 
-/// Every served resource: the built-in ones, then the custom ones.
-pub(crate) fn list_served_resources(env: RestContext<'_>) -> Vec<ServedResource> {
+/// The served resources of the wanted API groups: the built-in ones, then the custom ones.
+pub(crate) fn list_served_resources(
+    env: RestContext<'_>,
+    is_wanted: &dyn Fn(&str) -> bool,
+) -> Vec<ServedResource> {
     let kinds = built_in_kinds(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
+    let kinds = kinds.filter(|(_, served)| is_wanted(split_api_version(served).0));
     let mut all: Vec<ServedResource> =
         kinds.map(|(kind, served)| ServedResource::from_kind(kind, served)).collect();
     for object in env.sim.world().stored(Kind::CustomResourceDefinition) {
-        if let Object::Stored(crd) = object {
+        if let Object::Stored(crd) = object
+            && crd.at("/spec/group").and_then(Value::as_str).is_some_and(is_wanted)
+        {
             all.extend(
                 served_versions(&crd).filter_map(|version| ServedResource::from_crd(&crd, version)),
             );

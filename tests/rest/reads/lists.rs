@@ -90,6 +90,21 @@ fn table_has_typed_cells_wide_columns_and_the_requested_object() {
 }
 
 #[test]
+fn table_rows_have_the_metadata_of_the_whole_pods() {
+    let step = r#"(at: "10s", do: kubectl("run typed --image=nginx"))"#;
+    let mut cluster = ReadCluster::with_scenario("", step);
+    cluster.run_until(60);
+    let (pods, table) = (cluster.get("/api/v1/pods"), cluster.get_as("/api/v1/pods", TABLE));
+
+    let whole: Vec<_> = items(&pods["items"]).iter().map(|pod| &pod["metadata"]).collect();
+    let rows: Vec<_> = items(&table["rows"]).iter().map(|row| &row["object"]["metadata"]).collect();
+    assert_eq!(rows, whole);
+    let managers = |index: usize| whole[index]["managedFields"].as_array().map_or(0, Vec::len);
+    let counts: Vec<usize> = (0..whole.len()).map(managers).collect();
+    assert!(counts.contains(&0) && counts.contains(&2), "{counts:?}");
+}
+
+#[test]
 fn accept_header_selects_metadata_or_yaml() {
     let cluster = ReadCluster::new();
     let metadata = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
