@@ -21,6 +21,12 @@ fn options(lang: Lang) -> DisplayOptions {
     DisplayOptions { lang, size: (80, 24), ..DisplayOptions::default() }
 }
 
+/// The languages in which a test checks its input with this number. At the small size, the inputs alternate.
+fn languages_of(number: usize) -> Vec<Lang> {
+    let both = [Lang::Tr, Lang::En];
+    if crate::size::is_full() { both.to_vec() } else { vec![both[number % 2]] }
+}
+
 /// The words of a text, without its parentheses, which a headline may leave out.
 fn words(text: &str) -> Vec<String> {
     let mut bare = format!(" {text}");
@@ -109,8 +115,8 @@ fn missing_verb_value_or_detail_counts_as_cut_without_an_ellipsis() {
 #[test]
 fn no_stop_of_the_short_course_has_a_cut_headline() {
     let (mut cut, mut stops) = (Vec::new(), 0);
-    for lang in [Lang::Tr, Lang::En] {
-        for id in SHORT_COURSE {
+    for (number, id) in SHORT_COURSE.into_iter().enumerate() {
+        for lang in languages_of(number) {
             let lesson = load_lesson(id, lang).expect(id).expect(id);
             for (index, step) in lesson.steps.iter().enumerate() {
                 if !matches!(step, LessonStep::Watch(_) | LessonStep::Figure(_)) {
@@ -130,19 +136,20 @@ fn no_stop_of_the_short_course_has_a_cut_headline() {
         }
     }
     assert!(cut.is_empty(), "\n{}", cut.join("\n"));
-    assert!(stops > 80, "only {stops} stops");
+    assert!(stops > 40 * languages_of(0).len(), "only {stops} stops");
 }
 
 #[test]
 fn no_stop_of_the_three_scenarios_has_a_cut_headline() {
     let mut cut = Vec::new();
-    for lang in [Lang::Tr, Lang::En] {
-        for (scenario, view) in [
-            ("node-failure", "1"),
-            ("leader-election", "1"),
-            ("leader-election", "5"),
-            ("scale-up", "9"),
-        ] {
+    let views = [
+        ("node-failure", "1"),
+        ("leader-election", "1"),
+        ("leader-election", "5"),
+        ("scale-up", "9"),
+    ];
+    for (number, (scenario, view)) in views.into_iter().enumerate() {
+        for lang in languages_of(number) {
             let mut app = open(scenario, options(lang));
             keys(&mut app, &format!("g 40s enter {view} space"));
             let mut frames = 0;

@@ -4,6 +4,7 @@ mod additions;
 #[path = "../common/allocator.rs"]
 mod allocator;
 mod causes;
+mod changed_responses;
 #[path = "../common/mod.rs"]
 mod common;
 mod determinism;

@@ -41,7 +41,10 @@ fn overload_is_blamed_on_the_limit_only_if_the_pod_reaches_it() {
 
 #[test]
 fn cpu_sharing_decides_no_built_in_verdict_but_that_of_full_nodes() {
-    let runs: Vec<_> = crate::FINISHED_RUNS.iter().collect();
+    let mut names = crate::common::sampled_scenario_names();
+    names.extend(["full-nodes", "node-failure", "scale-up"].map(String::from));
+    let runs: Vec<_> =
+        crate::FINISHED_RUNS.iter().filter(|run| names.contains(&run.name)).collect();
     crate::side_by_side::parallel_map(&runs, |shared| {
         // A run whose requests never overlap on a node is the same run, and needs no observer.
         let finish = |observe: bool| {
