@@ -10,7 +10,7 @@ use super::programs::PROGRAMS;
 
 impl Workstation {
     /// Runs the processes on a copy of the files. If they access a file that has not been loaded, the copy is
-    /// discarded and the processes are reset.
+    /// discarded and the processes return to their earlier state. Returns whether anything happened.
     pub(super) fn run_processes(&mut self) -> bool {
         let offset = self.rewound_seconds * 1_000_000_000;
         let now = self.now.as_nanos().saturating_add(offset);

@@ -1,5 +1,7 @@
 //! The aggregated discovery document. It is serialized without a JSON tree, because every kubectl command reads it.
 //!
+//! The fields are declared in alphabetical order, in which the other responses have their keys.
+//!
 //! Source: kubernetes/api:apidiscovery/v2/types.go.
 
 use prova_apimachinery::message::{JSON, Response};

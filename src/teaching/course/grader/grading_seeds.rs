@@ -95,7 +95,7 @@ pub fn identify_runs(
 }
 
 /// A cache key for a whole grade, with the secret seeds of `class`. Unlike [`identify_runs`], it also covers the
-/// scenario as it was written, because an exercise may protect parts of that.
+/// parsed scenario, because an exercise may protect parts of that.
 pub fn identify_grade(
     exercise: &Exercise,
     work: &Submission,

@@ -176,8 +176,8 @@ fn grade_exercises(
         course: screen.course.clone(),
         runs_programs,
         wants_reviews,
-        // If no folder can be made, each student's grade reports that.
-        shared_runs: archive::create_temporary_folder().ok(),
+        // A student's program could write results there. If no folder can be made, each student's grade reports that.
+        shared_runs: (!runs_programs).then(archive::create_temporary_folder).and_then(Result::ok),
         lang,
     };
     let progress = progress_bar(found.students.len() * known.len(), screen);

@@ -180,7 +180,7 @@ fn grade_once(
     let name = || identify_grade(exercise, submission, seeds.class, lang);
     let file = seeds.shared_folder.map(|folder| folder.join(name()));
     if let Some(grade) = shared_runs::read(file.as_deref()) {
-        return Ok(grade);
+        return Ok(Value::Object(grade));
     }
 
     // The revision changes only the messages of failed checks.

@@ -60,12 +60,13 @@ pub(crate) fn is_ipv4_mapped(address: IpAddr) -> bool {
     matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some())
 }
 
-/// Source: `IsValidIPForLegacyField`.
 pub(crate) fn ip_error(text: &str) -> Option<&'static str> {
     parse_ip(text).err()
 }
 
-/// Errors: see [`ip_error`].
+/// Errors: the detail of the field error, if the text is not an address in a form that Kubernetes accepts.
+///
+/// Source: `IsValidIPForLegacyField`.
 pub(crate) fn parse_ip(text: &str) -> Result<IpAddr, &'static str> {
     match text.parse() {
         Ok(address) if is_ipv4_mapped(address) => Err("must not be an IPv4-mapped IPv6 address"),
