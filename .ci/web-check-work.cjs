@@ -6,6 +6,7 @@ const path = require("node:path");
 const { zipSync } = require("fflate");
 const { EXAM_REPAIRS, Profile, SOLUTION, WRONG, annotate, changeLanguage, check, choose, examPoints, isLive, openExam, openExercise, runChecks, shell, shows, solveTickets, startOver, textsOf, write } = require("./web-check-steps.cjs");
 const { CHECKED_WORK } = require("./web-check-answers.cjs");
+const { STORED_WORK } = require("./web-check-stored.cjs");
 
 /** @typedef {import("playwright-core").Page} Tab */
 /** @typedef {InstanceType<typeof Profile>} Browser */
@@ -363,6 +364,6 @@ const WORKSPACE = {
 };
 
 /** @param {() => Promise<Tab>} visitor @param {string} base @param {string | undefined} program */
-const keepWork = async (visitor, base, program) => runChecks(new Profile(await visitor(), base, program), { ...LOST_WORK, ...WRONG_STATE, ...WORKSPACE, ...CHECKED_WORK });
+const keepWork = async (visitor, base, program) => runChecks(new Profile(await visitor(), base, program), { ...LOST_WORK, ...WRONG_STATE, ...WORKSPACE, ...CHECKED_WORK, ...STORED_WORK });
 
 module.exports = { keepWork };

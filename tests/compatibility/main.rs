@@ -1,6 +1,6 @@
 //! Backward compatibility of command lines and stored files.
 //!
-//! The folders `0.1.0` to `0.13.0` hold each release's inputs and outputs. They are never regenerated.
+//! The folders `0.1.0` to `0.14.0` hold each release's inputs and outputs. They are never regenerated.
 
 mod commands;
 mod exercises;
@@ -17,6 +17,7 @@ mod stored_0_10_0;
 mod stored_0_11_0;
 mod stored_0_12_0;
 mod stored_0_13_0;
+mod stored_0_14_0;
 mod stored_0_2_0;
 mod stored_0_3_0;
 mod stored_0_4_0;

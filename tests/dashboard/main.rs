@@ -50,6 +50,7 @@ mod program;
 mod progress_0_10_0;
 mod progress_0_11_0;
 mod progress_0_12_0;
+mod progress_0_14_0;
 mod progress_0_9_0;
 mod random_input;
 mod remedies;

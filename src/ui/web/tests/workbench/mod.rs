@@ -15,6 +15,7 @@ mod stored_0_10_0;
 mod stored_0_11_0;
 mod stored_0_12_0;
 mod stored_0_13_0;
+mod stored_0_14_0;
 mod stored_0_3_0;
 mod stored_0_4_0;
 mod stored_0_5_0;
