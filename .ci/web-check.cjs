@@ -267,7 +267,9 @@ const journey = async (browser, base) => {
   await other.goto(shared.link);
   await shows(other, `damga aynı: ${shared.digest}`);
   assert.equal(await other.textContent("#digest"), shared.digest);
-  assert.equal(await other.evaluate(() => localStorage.length), 0, "a link stores nothing");
+  // `visitor` has stored the setting, and every page from a file notes that its storage is shared.
+  const expectedKeys = ["prova:setting:export-advised", ...(base.startsWith("file:") ? ["prova:shared"] : [])];
+  assert.deepEqual(await other.evaluate(() => Object.keys(localStorage).sort()), expectedKeys, "a link stores nothing");
   step(`opened the link (${shared.link.length} characters) elsewhere: ${shared.digest}`);
   await keepOwnFiles(other, base, step);
 
