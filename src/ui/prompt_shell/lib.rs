@@ -21,7 +21,7 @@
 //! | `etcdctl` | etcdctl as a process |
 //! | `steps` | `:do`, and the journaling of steps |
 //! | `step_advice` | the `:do` line that replaces a refused command |
-//! | `run_processes` | the turn of the shell's processes |
+//! | `run_processes` | running the shell's processes until all of them wait |
 //! | `shell_events` | the events of the shell's processes |
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `output` | what a command prints |

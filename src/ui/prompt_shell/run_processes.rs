@@ -16,7 +16,7 @@ impl Workstation {
         let now = self.now.as_nanos().saturating_add(offset);
         let mut backup = None;
         let (progress, volume) = self.files.with_copy(|files| {
-            // In most rounds, every process waits.
+            // The copy is needed only if a process runs, and in most rounds none does.
             backup = (!self.table.is_idle_at(now, &files)).then(|| self.table.clone());
             self.table.run(&mut Host {
                 now,

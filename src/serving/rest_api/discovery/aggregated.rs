@@ -1,6 +1,7 @@
 //! The aggregated discovery document. It is serialized without a JSON tree, because every kubectl command reads it.
 //!
-//! The fields are declared in alphabetical order, in which the other responses have their keys.
+//! Keep the fields of each struct in alphabetical order. serde writes them as they are declared, and the keys of the
+//! other responses are sorted.
 //!
 //! Source: kubernetes/api:apidiscovery/v2/types.go.
 
@@ -112,7 +113,7 @@ fn describe_group<'a>(env: RestContext<'_>, entries: &'a [DiscoveryEntry]) -> Gr
     Group { metadata: Metadata { name }, versions }
 }
 
-/// The aggregated document, if the client prefers it.
+/// The aggregated discovery document, or `None` if the `Accept` header prefers the unaggregated one.
 pub(super) fn response(
     env: RestContext<'_>,
     entries: &[DiscoveryEntry],

@@ -94,8 +94,8 @@ pub fn identify_runs(
     cache_key(&(&exercise.id, seeds, lang, plan))
 }
 
-/// A cache key for a whole grade, with the secret seeds of `class`. Unlike [`identify_runs`], it also covers the
-/// parsed scenario, because an exercise may protect parts of that.
+/// A cache key for a whole grade. `class` is the word of `--class`. Unlike [`identify_runs`], the key also covers the
+/// parsed scenario, because an exercise may forbid changes to parts of it.
 pub fn identify_grade(
     exercise: &Exercise,
     work: &Submission,

@@ -176,7 +176,8 @@ fn grade_exercises(
         course: screen.course.clone(),
         runs_programs,
         wants_reviews,
-        // A student's program could write results there. If no folder can be made, each student's grade reports that.
+        // Share nothing if students' programs run, because they could write forged results to the folder.
+        // A failure to create the folder is ignored here, because each student's grade reports the same error.
         shared_runs: (!runs_programs).then(archive::create_temporary_folder).and_then(Result::ok),
         lang,
     };

@@ -8,7 +8,7 @@ use std::path::Path;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// The hidden option that names the folder.
+/// The hidden option of `prova learn` with which `prova grade` passes the shared folder to each process.
 pub(crate) const OPTION: &str = "shared-runs";
 
 /// The result that another process has stored in `file`, if any.
@@ -17,7 +17,8 @@ pub(super) fn read<T: DeserializeOwned>(file: Option<&Path>) -> Option<T> {
     serde_json::from_slice(&std::fs::read(file?).ok()?).ok()
 }
 
-/// Stores a result for the other processes. If that fails, they only repeat the runs.
+/// Stores a result for the other grading processes. A write error is ignored, because they then compute the
+/// result themselves.
 pub(super) fn store(file: Option<&Path>, result: &impl Serialize) {
     if let Some(file) = file
         && let Ok(bytes) = serde_json::to_vec(result)
