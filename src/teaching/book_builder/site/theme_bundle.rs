@@ -3,7 +3,7 @@
 //! Only one-line named imports, `export function` and `export const` are understood. ESLint forbids the rest.
 //! File names must be unique across the sub-folders.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
@@ -33,6 +33,10 @@ const ENTRY_POINTS: [EntryPoint; 9] = [
     EntryPoint { name: "migration.js", after: &[] },
 ];
 
+/// The script that `task.js` loads instead of `live.js`. It omits the modules of the editor that `task.js` already
+/// has, because a task page loads both at once, and both count towards its size limit.
+const TASK_LIVE_SCRIPT: &str = "task-live.js";
+
 /// These scripts provide the storage for which the others wait.
 const STORAGE_SCRIPTS: [&str; 2] = ["shared-storage.js", "storage-frame.js"];
 
@@ -52,8 +56,7 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
         std::fs::read_to_string(file)
             .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))
     };
-    for EntryPoint { name, after } in ENTRY_POINTS {
-        let script = link(&folder.join(name), after, &read, lang)?;
+    for (name, script) in link_entry_points(&folder, &read, lang)? {
         std::fs::write(to.join(name), after_storage(&script))?;
     }
     for name in STORAGE_SCRIPTS {
@@ -63,6 +66,24 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
 }
 
 type ReadModule<'r> = &'r dyn Fn(&Path) -> io::Result<String>;
+
+/// The scripts that the pages load, by file name.
+fn link_entry_points(
+    folder: &Path,
+    read: ReadModule<'_>,
+    lang: Lang,
+) -> io::Result<BTreeMap<&'static str, String>> {
+    let mut scripts = BTreeMap::new();
+    for EntryPoint { name, after } in ENTRY_POINTS {
+        let mut script = link(&folder.join(name), after, read, lang)?;
+        if name == "task.js" {
+            script = script.replace("\"live.js\"", &format!("\"{TASK_LIVE_SCRIPT}\""));
+            scripts.insert(TASK_LIVE_SCRIPT, link(&folder.join("live.js"), &[name], read, lang)?);
+        }
+        scripts.insert(name, script);
+    }
+    Ok(scripts)
+}
 
 /// The script of a module and of all that it imports, without the modules that all scripts of `after` have.
 pub(super) fn link(
@@ -224,6 +245,20 @@ mod tests {
         assert_eq!(defined(&["one.js"]), [false, false, true]);
         assert_eq!(defined(&["one.js", "two.js"]), [false, true, true]);
         assert_eq!(defined(&["two.js", "one.js"]), [false, true, true]);
+    }
+
+    #[test]
+    fn a_task_page_loads_each_module_of_the_live_workbench_once() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../book/theme/workbench");
+        let scripts =
+            link_entry_points(&folder, &|file| std::fs::read_to_string(file), Lang::En).unwrap();
+        assert!(scripts["task.js"].contains(r#"load("task-live.js")"#));
+        assert!(scripts["chapter.js"].contains(r#"load("live.js")"#));
+
+        let loaded = [&*scripts["task.js"], &scripts["task-live.js"]].concat();
+        for module in ["dom", "drafts", "reset", "editor", "live"] {
+            assert_eq!(loaded.matches(&format!("$.{module}??=")).count(), 1, "{module}");
+        }
     }
 
     #[test]
