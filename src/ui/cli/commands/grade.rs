@@ -176,9 +176,8 @@ fn grade_exercises(
         course: screen.course.clone(),
         runs_programs,
         wants_reviews,
-        // Share nothing if students' programs run, because they could write forged results to the folder.
         // A failure to create the folder is ignored here, because each student's grade reports the same error.
-        shared_runs: (!runs_programs).then(archive::create_temporary_folder).and_then(Result::ok),
+        shared_runs: archive::create_temporary_folder().ok(),
         lang,
     };
     let progress = progress_bar(found.students.len() * known.len(), screen);

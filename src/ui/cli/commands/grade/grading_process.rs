@@ -64,7 +64,10 @@ impl SubprocessGrader {
     fn build_learn_command(&self, id: &str, is_review: bool) -> io::Result<Command> {
         let mut command =
             self.build_command(&["learn", id, "--once", &format!("--review={is_review}")])?;
-        if let Some(shared) = &self.shared_runs {
+        // A student's program runs as the same user, and could write forged results to the folder.
+        if let Some(shared) = &self.shared_runs
+            && !self.runs_programs
+        {
             command
                 .arg(format!("--{}", shared_runs::OPTION))
                 .arg(std::path::absolute(shared.path())?);
@@ -146,25 +149,41 @@ mod tests {
     use crate::cli::commands::argument_parsing::parse_command_line;
     use crate::cli::commands::grade::archive::create_temporary_folder;
 
-    #[test]
-    fn the_processes_of_a_grade_and_of_its_review_get_the_shared_folder() {
-        let shared = create_temporary_folder().expect("a folder");
-        let folder = std::path::absolute(shared.path()).expect("a path").display().to_string();
-        let grader = SubprocessGrader {
+    fn grader(runs_programs: bool) -> SubprocessGrader {
+        SubprocessGrader {
             class: None,
             course: None,
-            runs_programs: false,
+            runs_programs,
             wants_reviews: true,
-            shared_runs: Some(shared),
+            shared_runs: Some(create_temporary_folder().expect("a folder")),
             lang: Lang::En,
-        };
+        }
+    }
+
+    /// The shared folder that `prova learn` reads from its command line.
+    fn passed_folder(grader: &SubprocessGrader, is_review: bool) -> Option<String> {
+        let command = grader.build_learn_command("01-a", is_review).expect("a command");
+        let mut words = vec!["prova".to_owned()];
+        words.extend(command.get_args().map(|word| word.display().to_string()));
+        let parsed = parse_command_line(&words, Lang::En).expect("a valid command line");
+        parsed.matches.get_one(shared_runs::OPTION).cloned()
+    }
+
+    #[test]
+    fn the_processes_of_a_grade_and_of_its_review_get_the_shared_folder() {
+        let grader = grader(false);
+        let shared = grader.shared_runs.as_ref().expect("a folder");
+        let folder = std::path::absolute(shared.path()).expect("a path").display().to_string();
 
         for is_review in [false, true] {
-            let command = grader.build_learn_command("01-a", is_review).expect("a command");
-            let mut words = vec!["prova".to_owned()];
-            words.extend(command.get_args().map(|word| word.display().to_string()));
-            let parsed = parse_command_line(&words, Lang::En).expect("a valid command line");
-            assert_eq!(parsed.matches.get_one(shared_runs::OPTION), Some(&folder));
+            assert_eq!(passed_folder(&grader, is_review), Some(folder.clone()));
+        }
+    }
+
+    #[test]
+    fn no_process_gets_the_shared_folder_if_students_programs_run() {
+        for is_review in [false, true] {
+            assert_eq!(passed_folder(&grader(true), is_review), None);
         }
     }
 }
