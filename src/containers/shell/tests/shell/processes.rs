@@ -1,7 +1,7 @@
 //! Tests of virtual time, signals, terminals and external programs.
 
 use prova_shell::signals::{KILL, TERM};
-use prova_shell::{Event, Pid, Stdin, Stream};
+use prova_shell::{Event, Files, Pid, Stdin, Stream};
 
 use crate::harness::{Container, Ran, SECOND, run};
 
@@ -16,6 +16,28 @@ fn type_text(container: &mut Container, session: Pid, text: &str) -> Ran {
     container.table.write_stdin(session, text.as_bytes());
     container.settle();
     container.ran(session)
+}
+
+fn is_idle_at(container: &mut Container, now: u64) -> bool {
+    let Container { table, volumes, mounts, user, .. } = container;
+    table.is_idle_at(now, &Files { volumes, mounts, user })
+}
+
+#[test]
+fn table_is_idle_until_a_timer_is_due_or_input_arrives() {
+    let mut container = started("sleep 5; echo done");
+    assert!(is_idle_at(&mut container, 5 * SECOND - 1));
+    assert!(!is_idle_at(&mut container, 5 * SECOND));
+
+    let mut container = Container::serving();
+    let session = container.spawn(&["cat"], Stdin::Open);
+    assert!(!is_idle_at(&mut container, 0));
+    container.settle();
+    assert!(is_idle_at(&mut container, 0));
+    container.table.write_stdin(session, b"a\n");
+    assert!(!is_idle_at(&mut container, 0));
+    container.settle();
+    assert_eq!(container.ran(session).stdout, "a\n");
 }
 
 #[test]
