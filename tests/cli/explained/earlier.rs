@@ -244,19 +244,22 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
         ("node-failure", "database"),
         ("api-server-down", "crashed"),
     ];
-    // In these scenarios the problem is a step itself, so the answer has no causal chain.
-    let steps = [
+    let without_chain = [
+        // The problem is a step itself.
         ("secret-at-rest", "nobody could read it: k8s:enc:aescbc:v1:key1"),
         ("slow-disks", "the disk of etcd-3 takes 400 ms instead of 3 ms"),
+        // No recorded cause leads back to a step.
+        ("cluster-autoscaler", "found the node unneeded"),
+        ("stale-read", "cause: at 60 s: fault: the network is partitioned"),
     ];
-    for (name, point) in points.into_iter().chain(steps) {
+    for (name, point) in points.into_iter().chain(without_chain) {
         let (story, answer) = run_and_ask(name, &dir);
         assert_contains_all(&answer.expect(&story), &[point]);
     }
     let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios")).unwrap();
     let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
     let names = names.filter_map(|name| Some(name.strip_suffix(".ron")?.to_owned()));
-    let names = names.filter(|name| steps.iter().all(|(scenario, _)| scenario != name));
+    let names = names.filter(|name| without_chain.iter().all(|(scenario, _)| scenario != name));
     for name in crate::size::sample(names.collect::<std::collections::BTreeSet<_>>(), 1) {
         let Some(answer) = run_and_ask(&name, &dir).1 else { continue };
         let is_empty =

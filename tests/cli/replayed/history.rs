@@ -366,6 +366,8 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
         "quorum-loss",
         "refused-pods",
         "persistent-volume",
+        "lost-lease",
+        "split-vote",
     ]
     .map(|name| format!("scenarios/{name}.ron"));
     files.retain(|file| !main.contains(file));

@@ -57,13 +57,22 @@ pub(super) fn max_length(run: &Run, wait: &Wait) -> Option<Span> {
             Span::read(&interval).unwrap() * (run.plan().cluster.nodes.len() as u64 + 1)
         }
         // A candidate notices the last renewal and the expiry at attempts that are up to 2.2 periods apart.
-        WaitKind::Lease => {
-            let retry = wait.setting.as_ref().unwrap().replace("lease-duration", "retry-period");
-            stated[0] + setting(run, &retry) * 5
-        }
+        WaitKind::Lease => match &wait.setting {
+            Some(name) => {
+                stated[0] + setting(run, &name.replace("lease-duration", "retry-period")) * 5
+            }
+            // A program's image sets its durations.
+            None => {
+                let mut images = run.plan().cluster.images.values();
+                let election = images.find_map(|image| image.leader_election.as_ref()).unwrap();
+                election.lease_duration.value.0 + election.retry_period.value.0 * 5
+            }
+        },
         WaitKind::ElectionTimeout => {
             let range = wait.value.split_once("..").and_then(|(_, max)| Span::read(max));
-            let campaigns = if wait.reason.contains("campaign failed") { 4 } else { 1 };
+            let has_failed =
+                ["campaign failed", "was split"].iter().any(|words| wait.reason.contains(words));
+            let campaigns = if has_failed { 4 } else { 1 };
             return Some(range.unwrap_or_else(|| stated[1]).scaled(5, 4) * campaigns);
         }
         WaitKind::RestartBackOff | WaitKind::JobBackOff => stated[1],

@@ -35,10 +35,14 @@ const EXPLAINED_FACTS: [(&str, &str); 12] = [
     ("lease.leader", ""),
 ];
 
-/// The recorded events that also occur without their root cause, only earlier. Their root cause is a control
-/// plane outage that delays another step. Each is listed with its scenario and the time of the root cause in
-/// seconds.
-const EXCEPTIONS: [(&str, u64, &str); 7] = [
+/// The recorded events that also occur without their root cause. Each is listed with its scenario and the time of
+/// the root cause in seconds.
+const EXCEPTIONS: [(&str, u64, &str); 10] = [
+    // The leader's crash and the `time_out` steps each cause an election, so neither is necessary.
+    ("split-vote", 60, "raft.role candidate"),
+    ("split-vote", 60, "raft.role follower"),
+    ("split-vote", 60, "raft.role leader"),
+    // The root cause is a control plane outage that delays another step, so these events only occur earlier.
     ("api-flood", 60, "object.scaled Deployment web"),
     ("harmless-alone", 480, "pod.ready frontend-58d569fd6 true"),
     ("high-availability", 240, "object.created Pod frontend-6fbd7cc8cd"),
