@@ -11,6 +11,7 @@ use prova_narration::story::stops::{
 use prova_runner::{RunOptions, Timeline};
 use prova_scenario::Plan;
 use prova_ui_texts::Lang;
+use prova_wire::setting_definition::SettingValue as _;
 
 use crate::common::{load_builtin_plan, sampled_scenario_names};
 use crate::stage::{English, keys, load_plan, open, open_text, screen_text, wait_for_seek};
@@ -136,7 +137,7 @@ fn gist(text: &str) -> String {
 #[test]
 fn every_line_of_the_story_has_a_stop() {
     /// The lines on a period, and what the stop at its beginning says instead.
-    const UNFOLDED: [(&str, &str); 9] = [
+    const UNFOLDED: [(&str, &str); 10] = [
         ("requests to service", "are being lost"),
         ("request to service", "are being lost"),
         ("answers every request again", "are no longer lost"),
@@ -146,6 +147,7 @@ fn every_line_of_the_story_has_a_stop() {
         ("the load rises", "the load"),
         ("the load falls", "the load"),
         ("candidates without a majority", "is a candidate"),
+        ("have warmed up", "warmed up"),
     ];
     for name in sampled_scenario_names() {
         let mut timeline = timeline_of(load_builtin_plan(&name));
@@ -159,6 +161,12 @@ fn every_line_of_the_story_has_a_stop() {
         let mut story = Story::new(Lang::En, run.plan());
         seen.facts.iter().for_each(|(id, fact)| story.add_fact(id, fact, seen));
         for entry in story.take_entries(run, true) {
+            // The cluster's start is one stop, so a program that first leads during it gets no other.
+            let at = Span::read(&entry.time.replace(' ', "")).map(|time| SimTime::ZERO + time);
+            if entry.text.ends_with("which had no holder") && at.is_some_and(|at| at <= stops[0].at)
+            {
+                continue;
+            }
             let has_stop = match UNFOLDED.iter().find(|(period, _)| entry.text.contains(period)) {
                 Some((_, beginning)) => text.contains(beginning),
                 None if entry.tone == prova_narration::LineSeverity::Mark => true,

@@ -249,6 +249,7 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
         ("secret-at-rest", "nobody could read it: k8s:enc:aescbc:v1:key1"),
         ("slow-disks", "the disk of etcd-3 takes 400 ms instead of 3 ms"),
         // No recorded cause leads back to a step.
+        ("cluster-autoscaler", "has removed the machine yedek1"),
         ("cluster-autoscaler", "found the node unneeded"),
         ("stale-read", "cause: at 60 s: fault: the network is partitioned"),
     ];
