@@ -1,6 +1,8 @@
 //! The map's log, its headline and the `w` card after interventions: lines about the past, second problems,
 //! disruptions and typed commands.
 
+use prova_api::Deployment;
+use prova_dashboard::app::DisplayOptions;
 use prova_dashboard::page_model::Target;
 use prova_dashboard::picture::{ClusterPicture, ElementState, Picture};
 use prova_dashboard::screen_model::Focus;
@@ -10,7 +12,7 @@ use prova_ui_texts::Lang;
 
 use crate::interventions::Intervened;
 use crate::size;
-use crate::stage::{keys, screen_text};
+use crate::stage::{English, keys, open_text, screen_text};
 
 /// The seconds after the last intervention at which the log is read. It is also read before the first.
 const DELAYS: [u64; 9] = [1, 4, 12, 25, 55, 100, 200, 320, 360];
@@ -23,16 +25,18 @@ fn map(intervened: &mut Intervened) -> ClusterPicture {
     (**cluster).clone()
 }
 
-/// Reads the log at each time, and returns the lines about earlier facts that the previous reading did not have.
+/// Reads the log at each time. Returns the lines that the previous reading did not have, if they are about earlier
+/// facts or stand before one of its lines.
 fn changed_lines(intervened: &mut Intervened, times: &[SimTime]) -> Vec<String> {
     keys(&mut intervened.app, "1");
     let (mut changes, mut shown, mut fact_count) = (Vec::new(), Vec::new(), 0);
     for at in times {
         intervened.go_to(*at);
         let log = map(intervened).log;
-        for entry in &log {
+        for (index, entry) in log.iter().enumerate() {
             let is_old = matches!(entry.target, Target::Fact(id) if (id.0 as usize) < fact_count);
-            if is_old && !shown.contains(entry) {
+            let is_inserted = log[index + 1..].iter().any(|later| shown.contains(later));
+            if (is_old || is_inserted) && !shown.contains(entry) {
                 let description = &intervened.description;
                 changes.push(format!("{description}\n  at {at}: {entry:?}\n  before: {shown:?}"));
             }
@@ -84,6 +88,49 @@ fn loss_is_not_blamed_on_a_later_fault() {
     let mut intervened = play("node-failure", &[(50, "kubectl delete service backend")], 55);
     let changes = changed_lines(&mut intervened, &[55, 65, 130].map(SimTime::from_secs));
     assert!(changes.is_empty(), "{}", changes.join("\n"));
+}
+
+#[test]
+fn outcome_enters_the_log_as_soon_as_the_status_shows_it() {
+    for (replicas, outcome) in [(4, "backend: 2 → 4 pods, ready"), (1, "backend: 2 → 1 pod")] {
+        let line = format!("kubectl scale deployment backend --replicas={replicas}");
+        let mut intervened = play("leader-election", &[(30, &line)], 31);
+        let is_reached = |intervened: &Intervened| {
+            let model = &intervened.run().seen().expect("an observation").model;
+            let backend = model.of::<Deployment>().find(|one| one.metadata.name == "backend");
+            backend.expect("a Deployment").status.available_replicas == replicas
+        };
+        while !is_reached(&intervened) {
+            assert!(!log_text(&mut intervened).contains(outcome), "{line}");
+            intervened.go_to(intervened.run().now() + Span::millis(500));
+        }
+        let log = log_text(&mut intervened);
+        assert!(log.lines().last().is_some_and(|last| last.starts_with(outcome)), "{line}\n{log}");
+    }
+}
+
+#[test]
+fn line_that_is_known_late_is_added_after_the_lines_already_shown() {
+    let text = r#"(title: "t", until: "3m", apply: ["scenarios/manifests/shop/frontend.yaml"],
+        steps: [(at: "20s", do: scale("deployment/frontend", 200)), (at: "70s", do: cordon("n1"))])"#;
+    let app = open_text(text, DisplayOptions { size: (170, 50), ..English::options() });
+    let mut intervened = Intervened { app, scenario: "", description: text.to_owned() };
+    intervened.go_to(SimTime::from_secs(71));
+    keys(&mut intervened.app, "1");
+    let before = map(&mut intervened).log;
+    assert!(!log_text(&mut intervened).contains("of 200 wanted pods ready"), "{before:?}");
+
+    // The scale-up stalls before the cordon, but that is known only a minute after its last progress.
+    for second in 72..130 {
+        intervened.go_to(SimTime::from_secs(second));
+        let log = map(&mut intervened).log;
+        if let Some(stall) = log.last().filter(|last| last.text.contains("of 200 wanted pods")) {
+            assert_eq!((&log[..2], stall.at.as_str()), (&before[1..], &*format!("{second}.000 s")));
+            assert!(matches!(stall.target, Target::Moment(at) if at < SimTime::from_secs(70)));
+            return;
+        }
+    }
+    panic!("no stall is logged: {}", log_text(&mut intervened));
 }
 
 #[test]

@@ -163,8 +163,15 @@ impl Story {
         } else if before != Some(progress) && self.workloads.episodes.contains_key(&name) {
             self.episode(&name, at);
         }
-        if let Some(episode) = self.workloads.episodes.get_mut(&name) {
-            episode.note_shortage(at, progress.have < progress.wanted);
+        let Some(episode) = self.workloads.episodes.get_mut(&name) else { return };
+        episode.note_shortage(at, progress.have < progress.wanted);
+
+        // The map's log shows the stops while the run plays, so they do not wait for `QUIET_TIME` without need.
+        if episode.is_confirmed_by(progress)
+            && self.is_unfolded()
+            && let Some(mut episode) = self.workloads.episodes.remove(&name)
+        {
+            self.report_episode(&name, &mut episode, Span::MAX);
         }
     }
 
@@ -210,52 +217,59 @@ impl Story {
 
     /// Reports the workload changes that are complete or have stalled.
     pub(super) fn close_episodes(&mut self, now: SimTime, is_end: bool) {
-        let Workloads { known, episodes } = &mut self.workloads;
+        let mut episodes = std::mem::take(&mut self.workloads.episodes);
         episodes.retain(|name, episode| {
-            let idle = if is_end { Span::hours(1) } else { now.since(episode.last) };
-            let (object, progress) =
-                known.get(name).map(|(object, progress)| (object, *progress)).unzip();
-            let is_complete = idle > QUIET_TIME && episode.is_complete(progress);
-            let has_stalled = idle > START_UP_LIMIT && !episode.is_stalled && !episode.is_start_up;
-            if !is_complete && !has_stalled {
-                return true;
-            }
-            episode.is_stalled |= !is_complete;
-            episode.has_stalled |= !is_complete;
-            let is_trouble = |line: &StoryLine| line.tone.is_trouble() && line.concerns(name);
-            let has_warning = self.timeline.latest(episode.since, is_trouble).is_some();
-            let has_failed = progress.is_none() && episode.ready.is_empty();
-            let is_late = has_warning && (has_failed || self.timeline.last_step > episode.since);
-            if is_complete && episode.is_start_up && !is_late {
-                let wanted = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
-                self.start_up.on_ready(episode.last, name, wanted.unwrap_or(episode.ready.len()));
-                return false;
-            }
-            if is_complete && episode.is_start_up {
-                self.start_up.on_late(name);
-            }
-            let start_times = episode.ready.iter().map(|(_, took)| *took);
-            let is_delayed = episode.has_late_pods || episode.short_since.is_some();
-            if is_delayed && episode.is_autoscaled {
-                self.series.on_pods_late(name);
-            }
-            let is_folded = is_complete
-                && episode.is_autoscaled
-                && !is_delayed
-                && self.series.on_pods_ready(name, start_times);
-            let message = if is_complete {
-                episode.outcome_message(progress, has_warning)
-            } else {
-                episode.stall_message(progress.is_some(), has_warning)
-            };
-            if let Some((tone, message)) = message.filter(|_| !is_folded) {
-                let mut line =
-                    episode.line(name, tone, message, progress.unwrap_or_default(), self.lang);
-                line.object = object.cloned();
-                self.timeline.add(line);
-            }
-            !is_complete
+            let idle = if is_end { Span::MAX } else { now.since(episode.last) };
+            !self.report_episode(name, episode, idle)
         });
+        self.workloads.episodes = episodes;
+    }
+
+    /// Reports a change that has made no progress for `idle`, if it is complete or has stalled. Returns whether it
+    /// is complete.
+    fn report_episode(&mut self, name: &str, episode: &mut Episode, idle: Span) -> bool {
+        let (object, progress) =
+            self.workloads.known.get(name).map(|(object, progress)| (object, *progress)).unzip();
+        let is_complete = idle > QUIET_TIME && episode.is_complete(progress);
+        let has_stalled = idle > START_UP_LIMIT && !episode.is_stalled && !episode.is_start_up;
+        if !is_complete && !has_stalled {
+            return false;
+        }
+        episode.is_stalled |= !is_complete;
+        episode.has_stalled |= !is_complete;
+        let is_trouble = |line: &StoryLine| line.tone.is_trouble() && line.concerns(name);
+        let has_warning = self.timeline.latest(episode.since, is_trouble).is_some();
+        let has_failed = progress.is_none() && episode.ready.is_empty();
+        let is_late = has_warning && (has_failed || self.timeline.last_step > episode.since);
+        if is_complete && episode.is_start_up && !is_late {
+            let wanted = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
+            self.start_up.on_ready(episode.last, name, wanted.unwrap_or(episode.ready.len()));
+            return true;
+        }
+        if is_complete && episode.is_start_up {
+            self.start_up.on_late(name);
+        }
+        let start_times = episode.ready.iter().map(|(_, took)| *took);
+        let is_delayed = episode.has_late_pods || episode.short_since.is_some();
+        if is_delayed && episode.is_autoscaled {
+            self.series.on_pods_late(name);
+        }
+        let is_folded = is_complete
+            && episode.is_autoscaled
+            && !is_delayed
+            && self.series.on_pods_ready(name, start_times);
+        let message = if is_complete {
+            episode.outcome_message(progress, has_warning)
+        } else {
+            episode.stall_message(progress.is_some(), has_warning)
+        };
+        if let Some((tone, message)) = message.filter(|_| !is_folded) {
+            let mut line =
+                episode.line(name, tone, message, progress.unwrap_or_default(), self.lang);
+            line.object = object.cloned();
+            self.timeline.add(line);
+        }
+        is_complete
     }
 }
 
@@ -308,6 +322,16 @@ impl Episode {
                     && (!self.is_new || progress.ready >= progress.wanted)
                     && (self.images.is_none() || progress.rolled_out)
             })
+    }
+
+    /// Whether the workload's status already shows the outcome, so that no controller has anything left to do.
+    fn is_confirmed_by(&self, progress: WorkloadProgress) -> bool {
+        let is_scaled = self.replicas_before.is_some_and(|before| before != progress.wanted);
+        (is_scaled || !self.ready.is_empty())
+            && !self.is_start_up
+            && !self.is_batch
+            && progress.available >= progress.wanted
+            && self.is_complete(Some(progress))
     }
 
     fn outcome_message(
