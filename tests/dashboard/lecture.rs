@@ -11,7 +11,6 @@ use prova_narration::story::stops::{
 use prova_runner::{RunOptions, Timeline};
 use prova_scenario::Plan;
 use prova_ui_texts::Lang;
-use prova_wire::setting_definition::SettingValue as _;
 
 use crate::common::{load_builtin_plan, sampled_scenario_names};
 use crate::stage::{English, keys, load_plan, open, open_text, screen_text, wait_for_seek};
@@ -161,10 +160,8 @@ fn every_line_of_the_story_has_a_stop() {
         let mut story = Story::new(Lang::En, run.plan());
         seen.facts.iter().for_each(|(id, fact)| story.add_fact(id, fact, seen));
         for entry in story.take_entries(run, true) {
-            // The cluster's start is one stop, so a program that first leads during it gets no other.
-            let at = Span::read(&entry.time.replace(' ', "")).map(|time| SimTime::ZERO + time);
-            if entry.text.ends_with("which had no holder") && at.is_some_and(|at| at <= stops[0].at)
-            {
+            // The stop of the cluster's start also tells which program leads first.
+            if entry.text.ends_with("had no holder") && stops[0].sentence().contains(&entry.text) {
                 continue;
             }
             let has_stop = match UNFOLDED.iter().find(|(period, _)| entry.text.contains(period)) {

@@ -22,13 +22,17 @@ crate::simulation_texts::texts! {
 impl Story {
     pub(super) fn on_program_fact(&mut self, fact: StoryFact<'_>) {
         let Some((_, key)) = &fact.fields.object else { return };
-        // A lecture begins with the cluster's start, so it has no stop for what a program does before that.
+        let lang = self.lang;
+        // The cluster's start is one stop. Of all that programs do meanwhile, it tells only who leads.
         let is_starting = self.start_up.since().is_some_and(|at| self.timeline.last_step <= at);
         if is_starting && self.is_unfolded() {
+            let line = fact.line(lang);
+            if line.tone == LineSeverity::Lead {
+                self.start_up.on_leader(fact.at, line.text(lang));
+            }
             return;
         }
 
-        let lang = self.lang;
         let mut line = match fact.fields.what {
             "program.warming-up" => self.workload_line(fact, key, ProgramLine::WarmingUp),
             "program.warmed-up" => self.workload_line(fact, key, ProgramLine::WarmedUp),

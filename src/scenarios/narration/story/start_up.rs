@@ -39,6 +39,8 @@ pub(super) struct StartUp {
     ready: Vec<String>,
     /// The workloads that have failed, or became ready only after a step.
     late: Vec<String>,
+    /// The sentences on the programs that have acquired their Lease. Only an unfolded story has any.
+    leaders: Vec<String>,
 }
 
 impl StartUp {
@@ -100,6 +102,11 @@ impl StartUp {
         self.late.push(workload.to_owned());
     }
 
+    pub(super) fn on_leader(&mut self, at: SimTime, sentence: String) {
+        self.leaders.push(sentence);
+        self.extend(at);
+    }
+
     fn extend(&mut self, at: SimTime) {
         self.period = self.period.map(|(from, to)| (from, to.max(at)));
     }
@@ -140,6 +147,7 @@ impl Story {
                     .then(|| label.fill(lang, &[("names", list_names(lang, names))])),
             );
         }
+        line.clauses.append(&mut start_up.leaders);
         let applied_at = std::mem::take(start_up).applied_at;
         if !self.is_unfolded() {
             self.timeline.add(line);
