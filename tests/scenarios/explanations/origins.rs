@@ -53,6 +53,26 @@ fn lost_orders_are_not_traced_to_the_installation() {
 }
 
 #[test]
+fn service_whose_pods_have_a_problem_is_not_traced_to_the_installation() {
+    let deletion =
+        r#"(at: "73s", do: delete("service/backend")), (at: "113s", do: crash(node("n2"))),"#;
+    let scale_up = r#"(at: "127s", do: scale("deployment/database", 20)),"#;
+    let restart = r#"(at: "54s", do: container_crash("deployment/database")),"#;
+    let cases = [
+        (deletion, 117, "siparişler"),
+        (scale_up, 161, "service/database"),
+        (restart, 68, "service/database"),
+    ];
+    for (steps, secs, subject) in cases {
+        let scenario = built_in("leader-election").replace("steps: [", &format!("steps: [{steps}"));
+        let explanation = explain_named(&run_until(&scenario, &[], secs), subject, Lang::En);
+        assert!(text_of(&explanation).contains("ready endpoints"), "{explanation:?}");
+        let root = explanation.root().map(|root| &root.text);
+        assert!(!root.is_some_and(|root| root.contains("kubectl apply")), "{explanation:?}");
+    }
+}
+
+#[test]
 fn healthy_pod_keeps_the_chain_of_its_latest_change() {
     let run = run_until(&scenario_of(&[&deployment("image: nginx:1.27", "")], ""), &[], 60);
     assert!(root_of(&run, "pod/web").is_some_and(|root| root.contains("kubectl apply")));

@@ -63,7 +63,15 @@ impl Explainer<'_> {
     /// Whether a finding is about this object, or about another one of its workload.
     fn is_diagnosed(&self, kind: Kind, key: &ObjectKey, findings: &[Finding]) -> bool {
         let owner = top_level_owner(self.run, (kind, key.clone()));
-        let mut objects = flatten(findings).into_iter().filter_map(|(_, one)| one.object.clone());
+        let own = flatten(findings).into_iter().filter(|(_, one)| !is_passed_on(one));
+        let mut objects = own.filter_map(|(_, one)| one.object.clone());
         objects.any(|object| top_level_owner(self.run, object) == owner)
     }
+}
+
+/// Whether a finding is about a Service that only suffers from a problem of its pods or their workload.
+fn is_passed_on(finding: &Finding) -> bool {
+    let is_about_service = |one: &Finding| matches!(one.object, Some((Kind::Service, _)));
+    let is_about_other = |reason: &Finding| reason.object.is_some() && !is_about_service(reason);
+    is_about_service(finding) && finding.reasons.iter().any(is_about_other)
 }
