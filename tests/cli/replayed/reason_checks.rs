@@ -61,7 +61,7 @@ pub(super) fn max_length(run: &Run, wait: &Wait) -> Option<Span> {
             Some(name) => {
                 stated[0] + setting(run, &name.replace("lease-duration", "retry-period")) * 5
             }
-            // This assumes the Lease of a program, and one image with an election in the scenario.
+            // A program's Lease has no setting. Its times are in the scenario's only image with an election.
             None => {
                 let mut images = run.plan().cluster.images.values();
                 let election = images.find_map(|image| image.leader_election.as_ref()).unwrap();

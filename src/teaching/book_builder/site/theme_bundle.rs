@@ -33,7 +33,7 @@ const ENTRY_POINTS: [EntryPoint; 9] = [
     EntryPoint { name: "migration.js", after: &[] },
 ];
 
-/// The script that `task.js` loads instead of `live.js`. It omits the modules of the editor that `task.js` already
+/// The script that `task.js` loads instead of `live.js`. It omits the modules of the panel that `task.js` already
 /// has, because a task page loads both at once, and both count towards its size limit.
 const TASK_LIVE_SCRIPT: &str = "task-live.js";
 
