@@ -73,6 +73,17 @@ fn service_whose_pods_have_a_problem_is_not_traced_to_the_installation() {
 }
 
 #[test]
+fn service_that_waits_for_a_pod_of_the_same_name_is_traced_to_its_deletion() {
+    let set = "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}}, \
+        template: {metadata: {labels: {app: web}}, spec: {terminationGracePeriodSeconds: 1, containers: [{name: web, image: nginx, \
+        readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 10}}]}}}}";
+    let service = "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}";
+    let scenario = scenario_of(&[set, service], r#"(at: "60s", do: delete("pod/web-0"))"#);
+    let root = root_of(&run_until(&scenario, &[], 67), "service/web");
+    assert!(root.as_ref().is_some_and(|root| root.contains("delete pod web-0")), "{root:?}");
+}
+
+#[test]
 fn healthy_pod_keeps_the_chain_of_its_latest_change() {
     let run = run_until(&scenario_of(&[&deployment("image: nginx:1.27", "")], ""), &[], 60);
     assert!(root_of(&run, "pod/web").is_some_and(|root| root.contains("kubectl apply")));

@@ -36,8 +36,7 @@ pub(super) const VIEW: View =
 
 /// Builds a headline from the latest entry in the cluster map's event log.
 fn build_headline(cx: &ViewContext<'_>) -> Headline {
-    let Some(last) = super::map::recent_events::past_lines(cx).pop().map(|logged| logged.line)
-    else {
+    let Some(last) = super::map::recent_events::past_lines(cx).next() else {
         return super::headline::new(ViewHeadline::Quiet.text(cx.lang), "");
     };
     let ago = ViewHeadline::LatestAgo.fill(cx.lang, &[("age", format_age(Some(last.since), cx))]);

@@ -107,11 +107,10 @@ impl Explainer<'_> {
                 .filter(|_| level == FindingLevel::InProgress && recreation.is_none());
             let replacement = starting.and_then(|reason| {
                 let (kind, pod) = reason.object.as_ref().filter(|(kind, _)| *kind == Kind::Pod)?;
-                // A pod that has been ready before is no replacement.
-                if self.transition(self.end(), pod, Pod::is_ready).is_some() {
-                    return None;
-                }
-                self.last_endpoint_loss(&key).and(self.creation(self.end(), (*kind, pod)))
+                let created = self.creation(self.end(), (*kind, pod))?;
+                // A pod that has been ready since its creation is no replacement. A StatefulSet reuses names.
+                let was_ready = self.transition(self.end(), pod, Pod::is_ready) > Some(created);
+                self.last_endpoint_loss(&key).and((!was_ready).then_some(created))
             });
             // A pod that cannot start keeps the Service down, whatever strategy began the outage.
             let reasons = if level == FindingLevel::Problem {

@@ -1,17 +1,17 @@
 //! The map's log: the latest lines of the run's stops.
 //!
 //! Invariant: the log tells only what the run had shown by the cursor's time, so it is the same however far the
-//! run was simulated ahead. A new line is always the last, even if it tells of an earlier time, as a stall does.
+//! run was simulated ahead.
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::kernel::Span;
 use crate::narration::explanation::WaitKind;
 use crate::narration::number_format;
 use crate::narration::story::stops::{StopKind, StopLine};
-use crate::observe::{Fact, FactId, FactKind};
+use crate::observe::{Fact, FactKind};
 use crate::wire::Note;
 
 use super::past_state::{end_of_facts, facts_before};
@@ -19,13 +19,6 @@ use super::past_state::{end_of_facts, facts_before};
 const ENTRIES_MAX: usize = 3;
 const SCANNED_FACTS_MAX: usize = 3_000;
 const HIGHLIGHT_DURATION: Span = Span::secs(1);
-
-/// A line of a stop, in the log.
-pub(in crate::dashboard::views) struct LoggedLine<'s> {
-    pub(in crate::dashboard::views) line: &'s StopLine,
-    /// The time of what the line tells. If the line before it has a later time, this is when it became known.
-    at: SimTime,
-}
 
 /// The latest lines, oldest first.
 pub(in crate::dashboard::views) fn recent_entries(cx: &ViewContext<'_>) -> Vec<RecentEvent> {
@@ -39,7 +32,7 @@ pub(in crate::dashboard::views) fn latest_event_entries(
 ) -> Vec<RecentEvent> {
     // An election's result states its wait and its votes. Its single steps would only push its cause out of the log.
     let mut is_decided = false;
-    let lines = past_lines(cx).into_iter().rev().filter(|LoggedLine { line, .. }| {
+    let lines = past_lines(cx).filter(|line| {
         if matches!(line.kind, StopKind::Timer | StopKind::Request | StopKind::Vote) {
             return !is_decided;
         }
@@ -47,43 +40,33 @@ pub(in crate::dashboard::views) fn latest_event_entries(
         true
     });
 
-    let mut entries: Vec<RecentEvent> = lines.take(max).map(|logged| entry(cx, &logged)).collect();
+    let mut entries: Vec<RecentEvent> = lines.take(max).map(|line| entry(cx, line)).collect();
     entries.reverse();
     entries
 }
 
-/// The lines in the order in which the run has shown them so far. Bookmarks are on the timeline instead.
-pub(in crate::dashboard::views) fn past_lines<'s>(cx: &ViewContext<'s>) -> Vec<LoggedLine<'s>> {
+/// The lines that the run has shown so far, latest first. Bookmarks are on the timeline instead.
+pub(in crate::dashboard::views) fn past_lines<'s>(
+    cx: &ViewContext<'s>,
+) -> impl Iterator<Item = &'s StopLine> + use<'s> {
     let (now, end) = (cx.run.now(), end_of_facts(cx));
-    let mut lines: Vec<&StopLine> = cx.stops.iter().flat_map(|stop| &stop.lines).collect();
-    lines.retain(|line| {
+    let lines = cx.stops.iter().rev().flat_map(|stop| stop.lines.iter().rev());
+    lines.filter(move |line| {
         let has_happened = line.known_at <= now && line.fact.is_none_or(|id| id < end);
         has_happened && line.kind != StopKind::Bookmark
-    });
-    lines.stable_sort_by_key(|line| line.known_at);
-
-    let mut logged: Vec<LoggedLine<'s>> = Vec::new();
-    for line in lines {
-        let is_overtaken = logged.last().is_some_and(|before| before.at > line.since);
-        logged.push(LoggedLine { line, at: if is_overtaken { line.known_at } else { line.since } });
-    }
-    logged
+    })
 }
 
 /// A line's main clause, and the timeout that triggered it: a node's grace period, a toleration or an election
 /// timeout.
-fn entry(cx: &ViewContext<'_>, logged: &LoggedLine<'_>) -> RecentEvent {
-    let line = logged.line;
-    // A line that only the passing of time confirms tells more than one fact does, so it leads to its moment.
-    let is_immediate =
-        |id: &FactId| cx.seen.facts.get(*id).is_some_and(|fact| fact.at >= line.known_at);
+fn entry(cx: &ViewContext<'_>, line: &StopLine) -> RecentEvent {
     let timeouts = [WaitKind::NodeGracePeriod, WaitKind::Toleration, WaitKind::ElectionTimeout];
     let wait = line.waits.last().filter(|wait| timeouts.contains(&wait.kind));
     let summary =
         wait.and_then(|wait| wait.summary(cx.lang)).map(|summary| format!(" ({summary})"));
     RecentEvent {
-        target: line.fact.filter(is_immediate).map_or(Target::Moment(line.since), Target::Fact),
-        at: number_format::format_timestamp(cx.lang, logged.at),
+        target: line.fact.map_or(Target::Moment(line.since), Target::Fact),
+        at: number_format::format_timestamp(cx.lang, line.since),
         text: format!("{}{}", line.main_clause(cx.run.now()), summary.unwrap_or_default()),
     }
 }
