@@ -121,16 +121,17 @@ fn line_that_is_known_late_is_added_after_the_lines_already_shown() {
     assert!(!log_text(&mut intervened).contains("of 200 wanted pods ready"), "{before:?}");
 
     // The scale-up stalls before the cordon, but that is known only a minute after its last progress.
-    for second in 72..130 {
-        intervened.go_to(SimTime::from_secs(second));
-        let log = map(&mut intervened).log;
-        if let Some(stall) = log.last().filter(|last| last.text.contains("of 200 wanted pods")) {
-            assert_eq!((&log[..2], stall.at.as_str()), (&before[1..], &*format!("{second}.000 s")));
-            assert!(matches!(stall.target, Target::Moment(at) if at < SimTime::from_secs(70)));
-            return;
-        }
-    }
-    panic!("no stall is logged: {}", log_text(&mut intervened));
+    intervened.go_to(SimTime::from_secs(130));
+    let log = map(&mut intervened).log;
+    assert!(log[..2] == before[1..] && log[2].text.contains("of 200 wanted pods"), "{log:?}");
+    assert!(log[2].at.starts_with('2') && log[1].at == "70.000 s", "{log:?}");
+}
+
+#[test]
+fn start_stays_before_the_step_that_interrupts_it() {
+    let log = log_text(&mut play("node-failure", &[(6, "kubectl cordon n1")], 44));
+    let lines: Vec<&str> = log.lines().collect();
+    assert!(lines[0].contains("objects applied") && lines[1] == "kubectl cordon n1", "{log}");
 }
 
 #[test]

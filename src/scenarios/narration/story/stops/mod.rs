@@ -57,8 +57,8 @@ pub struct StopLine {
     pub tone: LineSeverity,
     /// When the first change that the line tells happened.
     pub since: SimTime,
-    /// When the run first shows that the line belongs to the story. This is later than `since` for an outcome,
-    /// which must hold for a moment, and for a warning that would be dropped if it passed soon.
+    /// When the run first shows that the line belongs to the story. This is later than `since` if only the
+    /// passing of time confirms the line: a stall, the end of a drain, or a warning that is dropped if it passes soon.
     pub known_at: SimTime,
     /// The sentence in the story's words, without a capital or a final period.
     pub sentence: String,

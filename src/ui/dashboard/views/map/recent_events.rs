@@ -1,17 +1,17 @@
 //! The map's log: the latest lines of the run's stops.
 //!
 //! Invariant: the log tells only what the run had shown by the cursor's time, so it is the same however far the
-//! run was simulated ahead.
+//! run was simulated ahead. A new line is added at the end, even if it has an earlier time, as a stall does.
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::Span;
+use crate::kernel::{Span, StableSort as _};
 use crate::narration::explanation::WaitKind;
 use crate::narration::number_format;
 use crate::narration::story::stops::{StopKind, StopLine};
-use crate::observe::{Fact, FactKind};
+use crate::observe::{Fact, FactId, FactKind};
 use crate::wire::Note;
 
 use super::past_state::{end_of_facts, facts_before};
@@ -45,16 +45,21 @@ pub(in crate::dashboard::views) fn latest_event_entries(
     entries
 }
 
-/// The lines that the run has shown so far, latest first. Bookmarks are on the timeline instead.
+/// The lines that the run has shown so far, the last to be shown first. Bookmarks are on the timeline instead.
 pub(in crate::dashboard::views) fn past_lines<'s>(
     cx: &ViewContext<'s>,
 ) -> impl Iterator<Item = &'s StopLine> + use<'s> {
     let (now, end) = (cx.run.now(), end_of_facts(cx));
-    let lines = cx.stops.iter().rev().flat_map(|stop| stop.lines.iter().rev());
-    lines.filter(move |line| {
+    let mut lines: Vec<&StopLine> = cx.stops.iter().flat_map(|stop| &stop.lines).collect();
+    lines.retain(|line| {
         let has_happened = line.known_at <= now && line.fact.is_none_or(|id| id < end);
         has_happened && line.kind != StopKind::Bookmark
-    })
+    });
+    // The cluster's start stays before the steps that interrupt it, although it is known only when it is over.
+    lines.stable_sort_by_key(
+        |line| if line.kind == StopKind::Start { line.since } else { line.known_at },
+    );
+    lines.into_iter().rev()
 }
 
 /// A line's main clause, and the timeout that triggered it: a node's grace period, a toleration or an election
@@ -64,8 +69,11 @@ fn entry(cx: &ViewContext<'_>, line: &StopLine) -> RecentEvent {
     let wait = line.waits.last().filter(|wait| timeouts.contains(&wait.kind));
     let summary =
         wait.and_then(|wait| wait.summary(cx.lang)).map(|summary| format!(" ({summary})"));
+    // A line that was confirmed later links to its time, because no single fact shows it.
+    let shows_line =
+        |id: &FactId| cx.seen.facts.get(*id).is_some_and(|fact| fact.at >= line.known_at);
     RecentEvent {
-        target: line.fact.map_or(Target::Moment(line.since), Target::Fact),
+        target: line.fact.filter(shows_line).map_or(Target::Moment(line.since), Target::Fact),
         at: number_format::format_timestamp(cx.lang, line.since),
         text: format!("{}{}", line.main_clause(cx.run.now()), summary.unwrap_or_default()),
     }
