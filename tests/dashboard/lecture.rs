@@ -245,6 +245,30 @@ fn second_outage_has_a_stop_but_the_repetitions_of_a_fault_have_none() {
 }
 
 #[test]
+fn drain_under_a_budget_has_one_outcome() {
+    let manifests = r#"{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 9, selector: {matchLabels: {app: web}},
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: x/web, readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}}]}}}}
+---
+{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}}"#;
+    let text = transcript(&all_stops(load_plan(&format!(
+        r##"(title: "t", until: "70s", cluster: (images: {{"x/web": (size: "1Mi", ready: "2s", stop: "1s")}}),
+            apply: [inline(r#"{manifests}"#)], steps: [(at: "30s", do: drain("n2"))])"##
+    ))));
+    assert!(text.matches("replaced").count() == 1 && text.contains("3 pods replaced"), "{text}");
+}
+
+#[test]
+fn first_leader_of_an_interrupted_start_is_told_at_its_own_time() {
+    let scenario = std::fs::read_to_string("scenarios/lost-lease.ron").expect("a scenario");
+    let slow = r#"apply: ["scenarios/manifests/shop/database.yaml", "#;
+    let scenario = scenario.replacen("apply: [", slow, 1);
+    let scenario = scenario.replacen("steps: [", r#"steps: [(at: "12s", do: cordon("n2")), "#, 1);
+    let stops = all_stops(load_plan(&scenario));
+    let first = stops.iter().find(|stop| stop.sentence().contains("had no holder"));
+    assert!(first.is_some_and(|stop| stop.at < SimTime::from_secs(12)), "{}", transcript(&stops));
+}
+
+#[test]
 fn answer_joins_only_its_own_command() {
     let steps = r#"(at: "10s", do: etcdctl("move-leader 2")), (at: "20s", do: partition([etcd(1)], [etcd(2), etcd(3)])),
         (at: "21s", do: etcdctl("put color red --endpoints=etcd-1")), (at: "25950ms", do: etcdctl("put color green --endpoints=etcd-3"))"#;

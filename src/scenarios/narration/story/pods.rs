@@ -1,7 +1,7 @@
 //! Tracks pods, and reports their problems.
 
 use crate::LineSeverity;
-use crate::api::well_known_constants::NS_KUBE_SYSTEM;
+use crate::api::well_known_constants::{DISRUPTION_TARGET, NS_KUBE_SYSTEM};
 use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _};
 use crate::kernel::SimTime;
 use crate::observe::{ObjectChange, Observation};
@@ -30,6 +30,8 @@ pub(super) struct NarratedPod {
     pub(super) is_system: bool,
     /// When the pod was deleted. Its entry is kept for a while, because Events about it can arrive later.
     pub(super) deleted_at: Option<SimTime>,
+    /// Whether the Eviction API has evicted the pod, as it does for a drain.
+    is_evicted: bool,
     is_of_job: bool,
     is_of_cron_job: bool,
     /// The scheduler's latest reasons why the pod is unschedulable. The node counts are removed, because they
@@ -105,7 +107,10 @@ impl Story {
                 return;
             }
             "object.terminating" | "object.deleted" => {
-                return self.on_pod_removed(&pod.owner, fact, &pod.node);
+                self.on_pod_removed(&pod.owner, fact, &pod.node);
+                let is_evicted = self.pods.get(key).is_some_and(|after| after.is_evicted);
+                self.episode(&pod.owner, fact.at).has_evictions |= is_evicted;
+                return;
             }
             "pod.ready" if self.pods.get(key).is_some_and(|after| !after.is_ending) => {
                 return self.on_readiness(fact, &pod);
@@ -219,6 +224,8 @@ impl NarratedPod {
         self.is_ready = pod.is_ready();
         self.was_ready |= self.is_ready;
         self.is_ending = pod.is_terminal() || pod.metadata.is_terminating();
+        let disruption = pod.status.conditions.get(&DISRUPTION_TARGET);
+        self.is_evicted = disruption.is_some_and(|one| one.reason == "EvictionByEvictionAPI");
     }
 
     /// Builds a line that reports how many pods of one workload had the same change.

@@ -23,16 +23,6 @@ impl Story {
     pub(super) fn on_program_fact(&mut self, fact: StoryFact<'_>) {
         let Some((_, key)) = &fact.fields.object else { return };
         let lang = self.lang;
-        // The cluster's start is one stop. Of all that programs do meanwhile, it tells only who leads.
-        let is_starting = self.start_up.since().is_some_and(|at| self.timeline.last_step <= at);
-        if is_starting && self.is_unfolded() {
-            let line = fact.line(lang);
-            if line.tone == LineSeverity::Lead {
-                self.start_up.on_leader(fact.at, line.text(lang));
-            }
-            return;
-        }
-
         let mut line = match fact.fields.what {
             "program.warming-up" => self.workload_line(fact, key, ProgramLine::WarmingUp),
             "program.warmed-up" => self.workload_line(fact, key, ProgramLine::WarmedUp),
@@ -48,7 +38,14 @@ impl Story {
         } else if line.tone == LineSeverity::Bad {
             line.stop.label = Some(ProgramLine::Exits.text(lang).to_owned());
         }
-        self.timeline.add(line);
+
+        // The cluster's start is one stop. Of all that programs do meanwhile, it tells only who leads.
+        let is_starting = self.start_up.since().is_some_and(|at| self.timeline.last_step <= at);
+        if !is_starting || !self.is_unfolded() {
+            self.timeline.add(line);
+        } else if line.tone == LineSeverity::Lead {
+            self.start_up.on_leader(line);
+        }
     }
 
     /// A line that counts the pods of one workload that report the same.

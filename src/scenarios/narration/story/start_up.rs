@@ -39,8 +39,8 @@ pub(super) struct StartUp {
     ready: Vec<String>,
     /// The workloads that have failed, or became ready only after a step.
     late: Vec<String>,
-    /// The sentences on the programs that have acquired their Lease. Only an unfolded story has any.
-    leaders: Vec<String>,
+    /// The lines on the programs that have acquired their Lease. Only an unfolded story has any.
+    leaders: Vec<StoryLine>,
 }
 
 impl StartUp {
@@ -102,9 +102,9 @@ impl StartUp {
         self.late.push(workload.to_owned());
     }
 
-    pub(super) fn on_leader(&mut self, at: SimTime, sentence: String) {
-        self.leaders.push(sentence);
-        self.extend(at);
+    pub(super) fn on_leader(&mut self, line: StoryLine) {
+        self.extend(line.from);
+        self.leaders.push(line);
     }
 
     fn extend(&mut self, at: SimTime) {
@@ -147,8 +147,7 @@ impl Story {
                     .then(|| label.fill(lang, &[("names", list_names(lang, names))])),
             );
         }
-        line.clauses.append(&mut start_up.leaders);
-        let applied_at = std::mem::take(start_up).applied_at;
+        let StartUp { applied_at, mut leaders, .. } = std::mem::take(start_up);
         if !self.is_unfolded() {
             self.timeline.add(line);
             return;
@@ -156,7 +155,11 @@ impl Story {
         line.to = counted_at;
         let is_interrupted = !unready.is_empty()
             || self.timeline.lines().any(|step| step.is_step && step.from <= to);
-        for line in unfold_start_up(line, applied_at, is_interrupted) {
+        // By the end of an interrupted start, another program may lead.
+        if !is_interrupted {
+            line.clauses.extend(leaders.drain(..).map(|leader| leader.text(lang)));
+        }
+        for line in unfold_start_up(line, applied_at, is_interrupted).into_iter().chain(leaders) {
             self.timeline.add(line);
         }
     }

@@ -56,6 +56,8 @@ pub(super) struct Episode {
     pub(super) is_autoscaled: bool,
     /// Whether the workload's pods are expected to terminate, as those of a Job are.
     pub(super) is_batch: bool,
+    /// Whether a pod was evicted. Under a PodDisruptionBudget, a drain evicts the next one only after a pause.
+    pub(super) has_evictions: bool,
     /// Whether the change to the workload was reported as stalled.
     is_stalled: bool,
     /// Whether the change has ever stalled, even if it has made progress since.
@@ -330,6 +332,7 @@ impl Episode {
         (is_scaled || !self.ready.is_empty())
             && !self.is_start_up
             && !self.is_batch
+            && !self.has_evictions
             && progress.available >= progress.wanted
             && self.is_complete(Some(progress))
     }
