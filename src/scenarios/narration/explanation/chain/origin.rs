@@ -63,8 +63,8 @@ impl Explainer<'_> {
     /// Whether a finding is about this object, or about another one of its workload.
     fn is_diagnosed(&self, kind: Kind, key: &ObjectKey, findings: &[Finding]) -> bool {
         let owner = top_level_owner(self.run, (kind, key.clone()));
-        let own = flatten(findings).into_iter().filter(|(_, one)| !is_passed_on(one));
-        let mut objects = own.filter_map(|(_, one)| one.object.clone());
+        let direct = flatten(findings).into_iter().filter(|(_, one)| !is_passed_on(one));
+        let mut objects = direct.filter_map(|(_, one)| one.object.clone());
         objects.any(|object| top_level_owner(self.run, object) == owner)
     }
 }
