@@ -155,7 +155,7 @@ impl Story {
         line.to = counted_at;
         let is_interrupted = !unready.is_empty()
             || self.timeline.lines().any(|step| step.is_step && step.from <= to);
-        // By the end of an interrupted start, another program may lead.
+        // If the start is interrupted, its last line comes late, and the leader may have changed by then.
         if !is_interrupted {
             line.clauses.extend(leaders.drain(..).map(|leader| leader.text(lang)));
         }

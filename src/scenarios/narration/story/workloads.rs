@@ -168,7 +168,7 @@ impl Story {
         let Some(episode) = self.workloads.episodes.get_mut(&name) else { return };
         episode.note_shortage(at, progress.have < progress.wanted);
 
-        // The map's log shows the stops while the run plays, so they do not wait for `QUIET_TIME` without need.
+        // Report a confirmed outcome without waiting for `QUIET_TIME`, because the map's log shows it live.
         if episode.is_confirmed_by(progress)
             && self.is_unfolded()
             && let Some(mut episode) = self.workloads.episodes.remove(&name)

@@ -108,7 +108,7 @@ impl Explainer<'_> {
             let replacement = starting.and_then(|reason| {
                 let (kind, pod) = reason.object.as_ref().filter(|(kind, _)| *kind == Kind::Pod)?;
                 let created = self.creation(self.end(), (*kind, pod))?;
-                // A pod that has been ready since its creation is no replacement. A StatefulSet reuses names.
+                // A pod that has already been ready is not a replacement. Ignore earlier pods with the same name.
                 let was_ready = self.transition(self.end(), pod, Pod::is_ready) > Some(created);
                 self.last_endpoint_loss(&key).and((!was_ready).then_some(created))
             });
