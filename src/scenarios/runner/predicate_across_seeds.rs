@@ -73,6 +73,7 @@ impl MultiSeedEvaluation {
         for seed in self.waiting.drain(..free_threads.min(self.waiting.len())) {
             let options = RunOptions { seed: Some(seed), observe: true };
             let mut run = Run::new(self.plan.clone(), options)?;
+            run.skip_causes();
             run.sync_actions(&self.actions);
             let line = SeedPredicateIntervals { seed, held: Vec::new() };
             self.running.push(SeedRun {

@@ -94,8 +94,9 @@ fn cached(cache: &CachedResult, run: &Run, replay: impl Fn() -> Vec<ObjectId>) -
     if *cached_end == end { workloads.clone() } else { replay() }
 }
 
-/// Plays to the end of the plan, with bounded memory.
+/// Plays to the end of the plan, with bounded memory. Only the replay's outcomes and objects are read.
 fn play_to_end(mut replay: Run) -> Run {
+    replay.skip_causes();
     while !replay.is_over() {
         replay.play_until(replay.now() + Span::mins(10));
         replay.prune_facts();
