@@ -10,10 +10,12 @@ use super::digest::Digest;
 use super::event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
 use super::livelock::Livelock;
 use super::network_links::{DeliveryOutcome, Links};
+use super::omitted_events::OmittedEvents;
 use super::queue::Queue;
 use super::random_streams::{Purpose, RandomStreams, Stream};
 use super::sim::ActorState;
 use super::time::{SimTime, Span};
+use super::timer::QueuedTimer;
 
 /// All simulation state except that of the actors.
 #[derive(Clone, Debug)]
@@ -30,6 +32,7 @@ pub struct EngineState<M, N> {
     pub(super) delivered: u64,
     /// The value of `delivered` at the start of the current instant.
     pub(super) delivered_before: u64,
+    pub(super) omitted: OmittedEvents,
     pub(super) livelock: Option<Livelock>,
     pub(super) notes: Vec<NoteRecord<N>>,
     pub(super) detail: NoteDetailLevel,
@@ -118,6 +121,19 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         lost
     }
 
+    /// The time at which a datagram would arrive, drawn as by [`Self::send`], but without an event. Returns `None`
+    /// and draws nothing unless `to` is running and the datagram is certain to reach it once, within `limit`.
+    #[doc(hidden)]
+    pub fn certain_arrival(&mut self, to: Slot, limit: Span) -> Option<SimTime> {
+        if !self.is_up(to) {
+            return None;
+        }
+        let delay = self.core.links.certain_delay(&mut self.core.rng, (self.me.slot, to), limit)?;
+        let arrival = self.core.now + delay;
+        self.core.omitted.record(arrival, self.core.now);
+        Some(arrival)
+    }
+
     /// Sends on the ordered connection to `to`. Only a partition can drop the message.
     pub fn stream(&mut self, to: Slot, msg: impl Into<M>) {
         let pair = (self.me.slot, to);
@@ -141,6 +157,27 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     pub fn after(&mut self, span: Span, msg: impl Into<M>) {
         let at = self.core.now + span;
         self.core.push(at, self.event, self.me, self.me, msg.into());
+    }
+
+    /// Like [`Self::after`], but also removes the event of `previous` if that is still queued. An event that was
+    /// buffered while the actor was paused is still delivered.
+    pub fn replace_timer(
+        &mut self,
+        previous: QueuedTimer,
+        span: Span,
+        msg: impl Into<M>,
+    ) -> QueuedTimer {
+        let queued = self.core.queue.get(previous.index);
+        if let Some(at) = queued.filter(|event| event.id == previous.event).map(|event| event.at) {
+            self.core.queue.cancel(previous.index, at);
+            self.core.omitted.record(at, self.core.now);
+        }
+
+        self.core.last_id += 1;
+        let (at, id) = (self.core.now + span, EventId(self.core.last_id));
+        let event =
+            Event { at, id, cause: self.event, from: self.me, to: self.me, msg: msg.into() };
+        QueuedTimer { event: id, index: self.core.queue.push_indexed(at, event) }
     }
 
     /// Delivers `msg` to a process on the same host after `span`, bypassing the network.

@@ -12,6 +12,7 @@
 //! | `queue` | the pending events, a stable monotone priority queue |
 //! | `actor` `event` `timer` | addresses, incarnations, events, timers |
 //! | `handler_context` | a handler's context: time, sending, timers, random numbers, notes |
+//! | `omitted_events` | counts the events that were left out |
 //! | `sim` | the loop, crash, pause, resume, restart |
 //! | `random_streams` | random numbers, one stream per (seed, actor, purpose) |
 //! | `duration_distributions` | integer, table-driven distributions |
@@ -47,6 +48,7 @@ mod handler_context;
 pub mod intervention;
 mod livelock;
 mod network_links;
+mod omitted_events;
 mod ordered_map;
 mod queue;
 mod random_streams;
@@ -77,4 +79,4 @@ pub use shared_short_list::SharedList;
 pub use sim::{ActorState, NoopObserver, Observer, Sim, StartReason, World};
 pub use sorting::StableSort;
 pub use time::{ParseSpanError, SimTime, Span};
-pub use timer::{Timer, TimerToken};
+pub use timer::{QueuedTimer, Timer, TimerToken};

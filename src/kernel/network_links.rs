@@ -308,6 +308,19 @@ impl Links {
         DeliveryOutcome::Arrives(delay)
     }
 
+    /// The delay that [`Self::send_datagram`] would draw, if the link has no faults and never exceeds `limit`.
+    pub(super) fn certain_delay(
+        &mut self,
+        rng: &mut RandomStreams,
+        (from, to): (Slot, Slot),
+        limit: Span,
+    ) -> Option<Span> {
+        let link = self.link_between(from, to)?;
+        let is_certain = link == LinkSpec::clean(link.latency, link.jitter)
+            && link.latency + link.jitter <= limit;
+        is_certain.then(|| sample_delay(rng.stream(from, Purpose::LINK), &link))
+    }
+
     /// Sends on a stream, without reordering or duplication. Loss causes a retransmission delay.
     pub(super) fn send_on_stream(
         &mut self,

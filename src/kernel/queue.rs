@@ -7,6 +7,8 @@
 //!
 //! Invariant: entries with the same time pop in FIFO order. They always share a bucket, and redistribution
 //! preserves their order.
+//!
+//! Invariant: a cancelled entry can stay in its bucket until that is redistributed, but is never its earliest.
 
 use super::time::SimTime;
 
@@ -33,7 +35,10 @@ pub struct Queue<T> {
     front: usize,
     /// A bitmap of the non-empty buckets, excluding bucket 0.
     filled: [u64; BUCKETS / 64],
-    /// Items are stored separately, so that only the small entries move between buckets.
+    /// Whether each bucket has cancelled entries.
+    has_cancelled: [bool; BUCKETS],
+    /// Items are stored separately, so that only the small entries move between buckets. A cancelled entry has
+    /// no item.
     items: Vec<Option<T>>,
     /// Free indices in `items`.
     free: Vec<u32>,
@@ -48,6 +53,7 @@ impl<T> Default for Queue<T> {
             earliest: vec![u64::MAX; BUCKETS],
             front: 0,
             filled: [0; BUCKETS / 64],
+            has_cancelled: [false; BUCKETS],
             items: Vec::new(),
             free: Vec::new(),
             len: 0,
@@ -76,11 +82,39 @@ impl<T> Queue<T> {
     /// Panics if `at` is before the last popped instant.
     #[inline]
     pub fn push(&mut self, at: SimTime, item: T) {
+        self.push_indexed(at, item);
+    }
+
+    /// Like [`Self::push`], but returns the item's index. Another item can have that index once this one is gone.
+    #[inline]
+    pub(super) fn push_indexed(&mut self, at: SimTime, item: T) -> u32 {
         let at = at.as_nanos();
         assert!(at >= self.last, "an event may not be scheduled in the past");
         let index = self.store_item(item);
         self.insert_into_bucket(BucketEntry { at, index });
         self.len += 1;
+        index
+    }
+
+    /// The pending item with this index.
+    pub(super) fn get(&self, index: u32) -> Option<&T> {
+        self.items.get(index as usize)?.as_ref()
+    }
+
+    /// Removes the pending item with this index, which is due at `at`.
+    pub(super) fn cancel(&mut self, index: u32, at: SimTime) {
+        self.items[index as usize].take().expect("only a pending item is cancelled");
+        self.len -= 1;
+
+        let bucket = self.bucket_of(at.as_nanos());
+        self.has_cancelled[bucket] = true;
+        if bucket == 0 {
+            // The indexes of the popped entries are already free.
+            self.buckets[0].drain(..std::mem::take(&mut self.front));
+        }
+        if bucket == 0 || self.earliest[bucket] == at.as_nanos() {
+            self.drop_cancelled(bucket);
+        }
     }
 
     /// Removes and returns the earliest entry.
@@ -109,23 +143,28 @@ impl<T> Queue<T> {
         filter: impl Fn(&T) -> bool,
     ) -> Vec<T> {
         let mut taken = Vec::new();
-        for (bucket, entries) in self.buckets.iter_mut().enumerate().skip(1) {
-            entries.retain(|entry| {
-                let is_later = entry.at > after.as_nanos();
-                let item =
-                    self.items[entry.index as usize].take_if(|item| is_later && filter(item));
-                let Some(item) = item else { return true };
-                taken.push(item);
-                self.free.push(entry.index);
-                false
-            });
-            self.earliest[bucket] = entries.iter().map(|entry| entry.at).min().unwrap_or(u64::MAX);
-            if entries.is_empty() {
-                self.filled[bucket / 64] &= !(1 << (bucket % 64));
+        for bucket in 1..BUCKETS {
+            for entry in self.buckets[bucket].iter().filter(|entry| entry.at > after.as_nanos()) {
+                taken.extend(self.items[entry.index as usize].take_if(|item| filter(item)));
             }
+            self.drop_cancelled(bucket);
         }
         self.len -= taken.len();
         taken
+    }
+
+    /// Removes the entries without an item from a bucket.
+    #[inline(never)]
+    fn drop_cancelled(&mut self, bucket: usize) {
+        let entries = &mut self.buckets[bucket];
+        let cancelled = entries.extract_if(.., |entry| self.items[entry.index as usize].is_none());
+        self.free.extend(cancelled.map(|entry| entry.index));
+        self.has_cancelled[bucket] = false;
+
+        self.earliest[bucket] = entries.iter().map(|entry| entry.at).min().unwrap_or(u64::MAX);
+        if entries.is_empty() {
+            self.filled[bucket / 64] &= !(1 << (bucket % 64));
+        }
     }
 
     /// Stores the item in a free slot and returns its index.
@@ -140,15 +179,20 @@ impl<T> Queue<T> {
         index
     }
 
-    /// Inserts an entry into the bucket for the highest digit in which its time differs from the last popped
-    /// time.
+    /// The bucket for the highest digit in which a time differs from the last popped time.
+    #[inline]
+    fn bucket_of(&self, at: u64) -> usize {
+        let Some(bit) = (at ^ self.last).checked_ilog2() else { return 0 };
+        let digit = (at >> (bit / 4 * 4)).to_le_bytes()[0] % 16;
+        bit as usize / 4 * 16 + usize::from(digit)
+    }
+
     #[inline]
     fn insert_into_bucket(&mut self, entry: BucketEntry) {
-        let Some(bit) = (entry.at ^ self.last).checked_ilog2() else {
+        let bucket = self.bucket_of(entry.at);
+        if bucket == 0 {
             return self.buckets[0].push(entry);
-        };
-        let digit = (entry.at >> (bit / 4 * 4)).to_le_bytes()[0] % 16;
-        let bucket = bit as usize / 4 * 16 + usize::from(digit);
+        }
         self.filled[bucket / 64] |= 1 << (bucket % 64);
         self.earliest[bucket] = self.earliest[bucket].min(entry.at);
         self.buckets[bucket].push(entry);
@@ -167,6 +211,9 @@ impl<T> Queue<T> {
             self.buckets[0].clear();
             self.front = 0;
             let bucket = self.lowest_filled_bucket()?;
+            if self.has_cancelled[bucket] {
+                self.drop_cancelled(bucket);
+            }
             self.filled[bucket / 64] &= !(1 << (bucket % 64));
             self.last = std::mem::replace(&mut self.earliest[bucket], u64::MAX);
             // Fast path: because of network jitter, most events have a unique time and are alone in their
@@ -237,6 +284,38 @@ mod tests {
                 prop_assert_eq!(queue.pop(), Some((SimTime::from_nanos(at), order)));
             }
             prop_assert!(queue.is_empty());
+        }
+
+        /// The reference model is a sorted list. Small delays make many entries share an instant or a bucket.
+        #[test]
+        fn cancelled_entries_are_never_due_or_popped(steps in prop::collection::vec((0u8..9, 50u32..64, any::<u64>()), 1..400)) {
+            let mut queue = Queue::new();
+            let mut model: Vec<(SimTime, usize, u32)> = Vec::new();
+            let mut now = SimTime::ZERO;
+            for (order, (kind, shift, noise)) in steps.into_iter().enumerate() {
+                if kind < 4 || model.is_empty() {
+                    let at = SimTime::from_nanos(now.as_nanos() + (noise >> shift));
+                    model.push((at, order, queue.push_indexed(at, order)));
+                    model.sort();
+                } else if kind < 6 {
+                    let (at, item, index) = model.remove(usize::try_from(noise % model.len() as u64).unwrap());
+                    prop_assert_eq!(queue.get(index), Some(&item));
+                    queue.cancel(index, at);
+                } else if kind < 8 {
+                    let (at, item, _) = model.remove(0);
+                    prop_assert_eq!(queue.pop(), Some((at, item)));
+                    now = at;
+                } else {
+                    let taken = model.extract_if(.., |(at, item, _)| *at > now && *item % 5 == 0).count();
+                    prop_assert_eq!(queue.take_matching_after(now, |item| item % 5 == 0).len(), taken);
+                }
+                prop_assert_eq!(queue.next_at(), model.first().map(|(at, ..)| *at));
+                prop_assert_eq!(queue.len(), model.len());
+            }
+            for (at, item, _) in model {
+                prop_assert_eq!(queue.pop(), Some((at, item)));
+            }
+            prop_assert_eq!(queue.free.len(), queue.items.len());
         }
     }
 }

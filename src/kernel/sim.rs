@@ -10,6 +10,7 @@ use super::handler_context::{ActorStatus, Cx, EngineState, NoteDetailLevel};
 use super::intervention::{CRASH, PAUSE, POWER_OFF, POWER_ON, RESTART, RESUME};
 use super::livelock::{DELIVERIES_MAX, Livelock};
 use super::network_links::{LinkFaultId, Links};
+use super::omitted_events::OmittedEvents;
 use super::queue::Queue;
 use super::random_streams::RandomStreams;
 use super::time::{SimTime, Span};
@@ -105,6 +106,7 @@ impl<W: World> Sim<W> {
             digest: Digest::default(),
             delivered: 0,
             delivered_before: 0,
+            omitted: OmittedEvents::default(),
             livelock: None,
             notes: Vec::new(),
             detail: NoteDetailLevel::Nothing,
@@ -154,6 +156,12 @@ impl<W: World> Sim<W> {
     /// How many events were delivered so far.
     pub fn delivered(&self) -> u64 {
         self.core.delivered
+    }
+
+    /// How many events were due so far, but were left out because their delivery would do nothing.
+    #[doc(hidden)]
+    pub fn omitted(&self) -> u64 {
+        self.core.omitted.count(self.core.now)
     }
 
     /// How many events are pending.

@@ -1,12 +1,19 @@
 //! Timers that can be stopped or restarted without searching the queue.
 
 use super::Cx;
-use super::event::{KernelNote, Message};
+use super::event::{EventId, KernelNote, Message};
 use super::time::Span;
 
 /// A token that is issued each time a [`Timer`] is started. Only the most recent token is valid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimerToken(pub u32);
+
+/// The place of a timer's event in the queue, for [`Cx::replace_timer`]. The default names no event.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct QueuedTimer {
+    pub(super) event: EventId,
+    pub(super) index: u32,
+}
 
 /// A timer that can be rescheduled or cancelled.
 ///
@@ -26,9 +33,14 @@ impl Timer {
         span: Span,
         msg: impl FnOnce(TimerToken) -> M,
     ) {
+        cx.after(span, msg(self.issue_token()));
+    }
+
+    /// Arms the timer without scheduling its message, which must carry the returned token.
+    pub fn issue_token(&mut self) -> TimerToken {
         self.token = self.token.wrapping_add(1);
         self.armed = true;
-        cx.after(span, msg(TimerToken(self.token)));
+        TimerToken(self.token)
     }
 
     /// Cancels the timer if it is armed.

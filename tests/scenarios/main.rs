@@ -23,6 +23,7 @@ mod misspelt_expectations;
 mod nonexistent_images;
 mod power_cut;
 mod rollout_losses;
+mod route_reports;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;

@@ -50,6 +50,31 @@ fn slow_link_adds_latency_until_healed() {
 }
 
 #[test]
+fn certain_delay_is_that_of_a_datagram_and_draws_nothing_on_a_faulty_link() {
+    let (mut links, [_, _, ha, hb]) = two_zone_network();
+    let (pair, limit) = ((Slot(0), Slot(1)), Span::millis(10));
+    let (mut skipping, mut sending) = (RandomStreams::new(1), RandomStreams::new(1));
+    let jitter = LinkSpec::clean(Span::ZERO, Span::millis(5));
+    links.slow(&[ha], &[hb], jitter);
+    for fault in [
+        LinkSpec { loss_ppm: 1, ..HOP },
+        LinkSpec { duplicate_ppm: 1, ..HOP },
+        LinkSpec { reorder_ppm: 1, ..HOP },
+        jitter,
+    ] {
+        let id = links.slow(&[ha], &[hb], fault);
+        assert_eq!(links.certain_delay(&mut skipping, pair, limit), None, "{fault:?}");
+        links.heal(id);
+
+        let delay = links.certain_delay(&mut skipping, pair, limit).expect("a link without faults");
+        let sent = links.send_datagram(&mut sending, pair.0, pair.1);
+        assert_eq!(sent, DeliveryOutcome::Arrives(delay));
+    }
+    links.cut(&[ha], &[hb], false);
+    assert_eq!(links.certain_delay(&mut skipping, pair, limit), None);
+}
+
+#[test]
 fn a_stream_keeps_its_order_over_a_lossy_jittery_link() {
     let (mut links, [za, zb, ..]) = two_zone_network();
     let bad = LinkSpec {

@@ -1,6 +1,6 @@
 //! A timer that fires at the earliest of many deadlines.
 
-use crate::kernel::{SimTime, Timer, TimerToken};
+use crate::kernel::{QueuedTimer, SimTime, Timer, TimerToken};
 use crate::wire::{Cx, Msg};
 
 /// A timer whose deadline can only be moved earlier.
@@ -8,10 +8,13 @@ use crate::wire::{Cx, Msg};
 /// A component with many deadlines (calls, retries, delayed keys) sets the timer to the earliest one. When
 /// the timer fires, the component handles whatever is due and sets it again. Setting a later deadline has no
 /// effect, so the timer may fire early. This is much cheaper than one timer per deadline.
+///
+/// Each call that has a timeout would leave an outdated event behind, so a replaced event is removed from the queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DeadlineTimer {
     timer: Timer,
     at: SimTime,
+    queued: QueuedTimer,
 }
 
 impl DeadlineTimer {
@@ -19,7 +22,8 @@ impl DeadlineTimer {
     pub fn set(&mut self, cx: &mut Cx<'_>, at: SimTime, msg: impl FnOnce(TimerToken) -> Msg) {
         if !self.timer.armed() || at < self.at {
             self.at = at;
-            self.timer.arm(cx, at.since(cx.now()), msg);
+            let message = msg(self.timer.issue_token());
+            self.queued = cx.replace_timer(self.queued, at.since(cx.now()), message);
         }
     }
 

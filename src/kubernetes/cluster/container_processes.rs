@@ -102,7 +102,9 @@ impl Cluster {
         }
         let runtime: &mut Runtime = &mut self.nodes[node as usize].runtime;
         runtime.handle(cx, from, msg);
-        let Some(changes) = runtime.take_shared_changes() else { return };
+        let changes = runtime.take_shared_changes();
+        self.pass_route_reports(node);
+        let Some(changes) = changes else { return };
         self.processes.external_programs_revision += u64::from(changes.has_external_programs);
         for (workload, finding) in changes.findings {
             let is_dropped = |known: &OrderedSet<ProgramFinding>| {

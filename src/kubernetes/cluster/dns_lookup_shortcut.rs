@@ -30,6 +30,7 @@ impl Cluster {
             runtime.apply_address(cx.now(), &mut dial, address);
         }
         runtime.dial_as(cx, &dial, lookups, address);
+        self.pass_route_reports(node);
     }
 
     /// Decides whether the current node must send DNS queries for a connection.

@@ -22,6 +22,16 @@ impl Cluster {
         self.processes.outside_replies.remove(&id)
     }
 
+    /// Gives the traffic clients the routes that a node's runtime has just reported.
+    pub(super) fn pass_route_reports(&mut self, node: u32) {
+        for report in self.nodes[node as usize].runtime.take_route_reports() {
+            let Some(ActorRole::Traffic(index)) = self.directory.role(report.client) else {
+                unreachable!("only traffic clients are told their routes");
+            };
+            self.clients[index as usize].expect_route(report);
+        }
+    }
+
     pub(super) fn deliver_network_message(
         &mut self,
         cx: &mut Cx<'_>,

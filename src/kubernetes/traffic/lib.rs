@@ -27,7 +27,7 @@ use crate::wire::node_machine_messages::{DialRequest, EntryPoint, RuntimeIn};
 use crate::wire::observer_notes::{Note, RequestLossReason, RequestNote};
 use crate::wire::request_failure::RequestFailure;
 use crate::wire::retransmission::send_packet;
-use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
+use crate::wire::traffic_client_messages::{RateCurve, RouteReport, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
 use node_load_balancer::NodeLoadBalancer;
@@ -85,6 +85,8 @@ pub struct TrafficGenerator {
     next: u64,
     /// Unfinished requests, oldest first and consecutively numbered.
     pending: VecDeque<PendingRequest>,
+    /// The routes that had not arrived at the latest event, in order of arrival.
+    routes: VecDeque<RouteReport>,
     /// The load balancer that the client uses if it runs outside the cluster.
     balancer: Option<NodeLoadBalancer>,
     stats: ClientRequestStats,
@@ -126,6 +128,7 @@ impl TrafficGenerator {
             timeout: Timer::default(),
             next: 0,
             pending: VecDeque::new(),
+            routes: VecDeque::new(),
             balancer,
             stats: ClientRequestStats::default(),
         }
@@ -139,13 +142,25 @@ impl TrafficGenerator {
         self.check_health(cx);
     }
 
+    /// Accepts a route that takes effect at its time of arrival.
+    pub fn expect_route(&mut self, report: RouteReport) {
+        let index = self.routes.partition_point(|other| other.arrives_at <= report.arrives_at);
+        self.routes.insert(index, report);
+    }
+
+    fn record_route(&mut self, request: u64, pod: ObjectKey) {
+        if let Some(pending) = self.pending_request_mut(request) {
+            pending.pod = Some(pod);
+        }
+    }
+
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: TrafficIn) {
+        while let Some(route) = self.routes.pop_front_if(|route| route.arrives_at <= cx.now()) {
+            self.record_route(route.request, route.pod);
+        }
+
         match msg {
-            TrafficIn::Routed { request, pod } => {
-                if let Some(pending) = self.pending_request_mut(request) {
-                    pending.pod = Some(*pod);
-                }
-            }
+            TrafficIn::Routed { request, pod } => self.record_route(request, *pod),
             TrafficIn::Served { request } => {
                 if !self.forward_to_next_service(cx, from, request) {
                     self.finish_request(cx, request, None);
@@ -206,6 +221,7 @@ impl TrafficGenerator {
     /// Stops the client, keeping its statistics.
     pub fn crash(&mut self) {
         self.pending.clear();
+        self.routes.clear();
         self.balancer.iter_mut().for_each(NodeLoadBalancer::reset_health_state);
         (self.arrival, self.timeout) = (Timer::default(), Timer::default());
         self.rate = 0;
@@ -222,9 +238,17 @@ impl TrafficGenerator {
     }
 
     /// Returns the routing machine, the selected pod and the send time of each in-flight request.
-    pub fn under_way(&self) -> impl Iterator<Item = (Slot, Option<&ObjectKey>, SimTime)> {
+    pub fn under_way(
+        &self,
+        now: SimTime,
+    ) -> impl Iterator<Item = (Slot, Option<&ObjectKey>, SimTime)> {
         let open = self.pending.iter().filter(|request| !request.finished);
-        open.map(|request| (request.machine, request.pod.as_ref(), request.sent))
+        open.map(move |request| {
+            let arrived = self.routes.iter().take_while(|route| route.arrives_at <= now);
+            let latest = arrived.filter(|route| route.request == request.number).last();
+            let pod = latest.map(|route| &route.pod).or(request.pod.as_ref());
+            (request.machine, pod, request.sent)
+        })
     }
 
     pub const fn client(&self) -> &TrafficClient {

@@ -96,6 +96,14 @@ fn exactly_one_candidate_becomes_and_stays_leader() {
 }
 
 #[test]
+fn renewals_leave_no_outdated_timer_in_the_queue() {
+    let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
+    let mut sim = ClientHarness::start_simulation(1, vec![ElectionCandidate::new("a")], reply);
+    sim.run_for(Span::secs(61));
+    assert_eq!(sim.pending(), 2, "the next renewal, and the next check of the connection");
+}
+
+#[test]
 fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
     let mut sim = build_election_sim();
     sim.run_for(Span::secs(60));

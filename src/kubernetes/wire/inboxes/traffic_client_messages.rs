@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{Digest, Slot, Span, TimerToken};
+use crate::kernel::{Digest, SimTime, Slot, Span, TimerToken};
 use prova_api::ObjectKey;
 
 use crate::ingress_routing_table::MatchedRoute;
@@ -11,10 +11,19 @@ use crate::observer_notes::RequestLossReason;
 use crate::request_failure::RequestFailure;
 use crate::retransmission::LostPacket;
 
+/// The content of a [`TrafficIn::Routed`] message that is certain to arrive, and so needs no event.
+#[derive(Clone, Debug)]
+pub struct RouteReport {
+    pub client: Slot,
+    pub request: u64,
+    pub pod: ObjectKey,
+    pub arrives_at: SimTime,
+}
+
 /// A message to a client of Services.
 #[derive(Clone, Debug)]
 pub enum TrafficIn {
-    /// The node's rules routed a request to this pod.
+    /// The node's rules routed a request to this pod. Over a fast link without faults, a [`RouteReport`] replaces it.
     Routed {
         request: u64,
         pod: Box<ObjectKey>,

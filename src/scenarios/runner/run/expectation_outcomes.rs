@@ -147,7 +147,7 @@ impl Run {
             spec.traffic.as_ref().is_none_or(|name| name.value == traffic.client().name.as_str())
         });
         clients
-            .flat_map(|traffic| traffic.under_way())
+            .flat_map(|traffic| traffic.under_way(self.now()))
             .filter(|(_, _, sent)| window.contains(sent))
             .count()
     }

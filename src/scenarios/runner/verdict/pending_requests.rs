@@ -19,7 +19,8 @@ pub(super) fn find_overdue_client(expectation: &Expectation, run: &Run) -> Optio
     run.sim().world().clients().iter().find_map(|traffic| {
         let name = &traffic.client().name;
         let is_selected = spec.traffic.as_ref().is_none_or(|client| client.value == name.as_str());
-        let count = traffic.under_way().map(|(_, _, sent)| sent).filter(is_overdue).count();
+        let count =
+            traffic.under_way(run.now()).map(|(_, _, sent)| sent).filter(is_overdue).count();
         (is_selected && count > 0).then(|| (name.clone(), count))
     })
 }

@@ -7,6 +7,7 @@
 //! | `refused_requests` | why a connection is refused |
 //! | `http_responses` | a server's response to a command, a probe or a client; proxies |
 //! | `data_plane` | rules, connections, requests |
+//! | `route_reports` | tells a client the pod of its request |
 //! | `client_addresses` | the port at which a client calls a Service |
 //! | `variable_addresses` | the address of a Service in an environment variable |
 //! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
@@ -28,5 +29,6 @@ pub(super) mod kube_proxy_lifetime;
 pub(super) mod network_policy_enforcement;
 pub(super) mod pod_requests;
 mod refused_requests;
+mod route_reports;
 pub(super) mod service_routing;
 pub(super) mod variable_addresses;

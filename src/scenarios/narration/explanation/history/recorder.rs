@@ -50,7 +50,8 @@ impl RateLimiter {
     /// Pays for one diagnosis. `bursts` is the size of the bucket, which is larger for what must not be missed.
     fn pay(&mut self, explainer: &Explainer<'_>, bursts: u64) -> bool {
         let objects = explainer.model.count(Kind::Pod) + explainer.run.plan().cluster.nodes.len();
-        let (price, steps) = (PRICE + PRICE_PER_OBJECT * objects as u64, explainer.run.steps());
+        let price = PRICE + PRICE_PER_OBJECT * objects as u64;
+        let steps = explainer.run.steps() + explainer.run.sim().omitted();
         let can_pay = self.paid_at <= steps + bursts * BURST_STEPS.max(price * MIN_BURST);
         if can_pay {
             self.paid_at = self.paid_at.max(steps) + price;

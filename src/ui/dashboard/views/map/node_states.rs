@@ -122,7 +122,7 @@ pub(super) fn count_pending_as_lost(
 ) {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     for (machine, pod, _) in
-        sim.world().clients().iter().flat_map(crate::traffic::TrafficGenerator::under_way)
+        sim.world().clients().iter().flat_map(|client| client.under_way(sim.now()))
     {
         let pod = pod.and_then(|key| cx.seen.model.get(Kind::Pod, key));
         let pod = pod.and_then(crate::api::Pod::of).map(|pod| pod.spec.node_name.clone());
