@@ -273,6 +273,27 @@ fn change_that_resumes_after_a_stall_is_told_without_a_length() {
 }
 
 #[test]
+fn stalled_change_keeps_its_length_if_its_waits_account_for_it() {
+    let fields = r#"until: "5m", steps: [(at: "40s", do: scale("deployment/web", 3))], cluster: (
+        nodes: [(name: "n", count: 2, cpu: "2"), (name: "spare", cpu: "2", autoscale: (min: 0, max: 1, boot: "90s"))],
+        addons: [cluster_autoscaler],
+    )"#;
+    let entries =
+        web_timeline("new-node", "resources: {requests: {cpu: 1200m}}", fields).join("\n");
+    assert!(entries.contains("web: 2 → 3 pods, ready after 1"), "{entries}");
+}
+
+#[test]
+fn warning_that_ended_before_the_rate_limit_keeps_its_end() {
+    // The autoscaler has no metrics during the pull. Its later warnings about the request reach the limit.
+    let fields = r#"until: "6m", cluster: (addons: [metrics_server], images: {"a/web": (pull: "40s")}),
+        steps: [(at: "5s", do: apply(inline("{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web},
+            spec: {maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}}")))]"#;
+    let entries = web_timeline("ended-warning", "", fields).join("\n");
+    assert_has(&entries, &["from resource metrics API (3 times)", "times from then on)"]);
+}
+
+#[test]
 fn warning_whose_events_are_rate_limited_has_no_end() {
     let run = |name: &str, lasting: &str| {
         let probe = "readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 5, failureThreshold: 99}";

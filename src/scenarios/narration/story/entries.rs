@@ -81,8 +81,10 @@ impl Story {
         }
         let [from, to] = [line.from, line.to].map(|at| at.since(SimTime::ZERO));
         let to = if line.has_unknown_end { from } else { to };
+        let waits = self.new_waits(run, &line);
+        line.message = message_with_duration(&line, &waits);
         let text = truncate_lines(&line.text(self.lang));
-        let mut details = self.new_waits(run, &line);
+        let mut details: Vec<String> = waits.iter().map(|wait| wait.sentence(self.lang)).collect();
         let interest = match (details.is_empty(), line.tone.is_trouble()) {
             (false, _) => Interest::Delay,
             (true, true) => Interest::Trouble,
@@ -99,17 +101,25 @@ impl Story {
         StoryEntry { time: format_range(self.lang, from, to), tone: line.tone, text, details }
     }
 
-    /// Describes the delays, such as timeouts and back-offs, that led up to the line's outcome.
-    fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
+    /// The delays, such as timeouts and back-offs, that led up to the line's outcome.
+    fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<Wait> {
         let lang = self.lang;
         // Show no delays if recorded events were discarded, as in a long run, because the causal chain is
         // then incomplete.
         let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
         let outcome = line.outcome.filter(|_| has_causes && !self.hides_causes);
         let chain = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
-        let waits = select_waits(line, chain, &mut self.shown.waits);
-        waits.iter().map(|wait| wait.sentence(lang)).collect()
+        select_waits(line, chain, &mut self.shown.waits)
     }
+}
+
+/// A line's message, with the duration of a stalled change if the waits below it explain at least half of that.
+pub(super) fn message_with_duration(line: &StoryLine, waits: &[Wait]) -> LocalizedText {
+    let Some((duration, message)) = line.timed_message else { return line.message };
+    let explained = waits.iter().filter(|wait| !wait.reason.is_empty());
+    let waited: Span =
+        explained.map(|wait| wait.until.unwrap_or(line.from).since(wait.since)).sum();
+    if waited >= duration / 2 { message } else { line.message }
 }
 
 /// A line's message, corrected if it tells of a toleration that the waits before its eviction do not have.

@@ -191,8 +191,14 @@ impl Story {
     fn hide_ends_of_warnings(&mut self, event: &ObservedEvent<'_>, fact: StoryFact<'_>) {
         let subject = event.subject(fact.observation);
         let since = fact.at.saturating_sub(CorrelateConfig::default().refill);
+        // The failed readiness probes of a pod that has become unready are not added to their line.
+        let has_untold_repeats =
+            event.pod.as_ref().is_some_and(|pod| pod.was_ready && !pod.is_ready);
         let is_limited = |line: &StoryLine| {
-            line.folding == Folding::Lasting && !line.has_unknown_end && line.concerns(&subject)
+            line.folding == Folding::Lasting
+                && !line.has_unknown_end
+                && line.concerns(&subject)
+                && (has_untold_repeats || line.may_repeat_after(fact.at))
         };
         while let Some(line) = self.timeline.latest(since, is_limited) {
             line.has_unknown_end = true;

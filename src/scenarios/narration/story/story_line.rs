@@ -1,7 +1,7 @@
 //! One line of a run's chronological summary, with the repeats and consequences that were merged into it.
 
 use crate::api::{Kind, ObjectKey};
-use crate::kernel::{OrderedMap, OrderedSet, SimTime};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::FactId;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
@@ -80,6 +80,9 @@ pub(super) struct StoryLine {
     /// Whether the line reports a finished rollout and its duration. The delays shown below it must then
     /// include the longest one, if needed to explain that duration.
     pub(super) is_rollout: bool,
+    /// For a change that had stalled: its duration, and the message that states it. That message is used only if
+    /// the waits below the line account for the duration.
+    pub(super) timed_message: Option<(Span, LocalizedText)>,
     /// Whether the line reports a command, a fault or a `load_change` step.
     pub(super) is_step: bool,
     /// The object to suggest as the argument of `prova explain`.
@@ -116,6 +119,7 @@ impl StoryLine {
             outcome: None,
             waits_from: at.saturating_sub(CONSEQUENCE_WINDOW),
             is_rollout: false,
+            timed_message: None,
             is_step: false,
             object: None,
             stop: StopData::default(),
@@ -147,6 +151,14 @@ impl StoryLine {
         values
             .chain(self.members.keys())
             .fold(self.pattern.clone(), |text, value| text + " " + value)
+    }
+
+    /// Whether the pause since the line's last repeat is too short to show that the repeats have ended.
+    pub(super) fn may_repeat_after(&self, now: SimTime) -> bool {
+        /// A back-off doubles at most five times, so its next pause is at most this many times its mean.
+        const MAX_PAUSE_FACTOR: u64 = 6;
+        let times = self.members.values().map(|(_, times)| *times).max().unwrap_or(0);
+        times < 2 || now.since(self.to) <= self.to.since(self.from) / (times - 1) * MAX_PAUSE_FACTOR
     }
 
     pub(super) fn concerns(&self, subject: &str) -> bool {

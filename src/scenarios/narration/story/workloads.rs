@@ -30,7 +30,7 @@ crate::simulation_texts::texts! {
 
 crate::simulation_texts::texts! {
     /// The outcomes of a change that had stalled. Its length is left out, because the waits below the line are only
-    /// those of its last pod.
+    /// those of its last pod, and may not account for it.
     enum ResumedText {
         PodsReady { tr: "{subject}: {pods} pod hazır oldu ({to})", en: "{subject}: {pods} pod(s) ready ({to})" },
         PodsReplaced { tr: "{subject}: {pods} podun yerine yenisi geldi ({from} → {to}) ve hazır oldu", en: "{subject}: {pods} pod(s) replaced ({from} → {to}) and ready" },
@@ -410,6 +410,7 @@ impl Episode {
         if self.has_stalled
             && let Some((_, text)) = resumed.iter().find(|(timed, _)| *timed == message)
         {
+            line.timed_message = Some((self.last.since(self.since), line.message));
             line.message = text.pair();
         }
         line.waits_from = self.since + QUIET_TIME;

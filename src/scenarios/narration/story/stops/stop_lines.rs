@@ -16,7 +16,7 @@ use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::recorded_command::CommandTool;
 use crate::wire::{ClusterPart, Election, FaultEffect, FaultKind, FaultSubject, Note};
 
-use super::super::entries::{eviction_message, select_waits};
+use super::super::entries::{eviction_message, message_with_duration, select_waits};
 use super::super::story_line::{StoryLine, Withdrawal, list_names};
 use super::super::timeline::START_UP_LIMIT;
 use super::{LabelKind, StopKind, StopLabel, StopLine, StopView, on_one_line};
@@ -113,6 +113,8 @@ impl LineBuilder {
         let is_eviction = line.message == StoryText::Evicted.pair();
         let told_message = line.message;
         line.message = eviction_message(&line, &chain);
+        let waits = select_waits(&line, chain, shown);
+        line.message = message_with_duration(&line, &waits);
 
         let source = Source::of(&line, run);
         let kind = source.kind(&line);
@@ -141,7 +143,7 @@ impl LineBuilder {
                 sentence.len()
             },
             sentence,
-            waits: select_waits(&line, chain, shown),
+            waits,
             fact: line.stop.fact.or(line.outcome),
             command: source.command(),
             main_clauses,
