@@ -116,9 +116,10 @@ impl Story {
 /// A line's message, with the duration of a stalled change if the waits below it explain at least half of that.
 pub(super) fn message_with_duration(line: &StoryLine, waits: &[Wait]) -> LocalizedText {
     let Some((duration, message)) = line.timed_message else { return line.message };
+    let start = line.from.saturating_sub(duration);
     let explained = waits.iter().filter(|wait| !wait.reason.is_empty());
     let waited: Span =
-        explained.map(|wait| wait.until.unwrap_or(line.from).since(wait.since)).sum();
+        explained.map(|wait| wait.until.unwrap_or(line.from).since(wait.since.max(start))).sum();
     if waited >= duration / 2 { message } else { line.message }
 }
 

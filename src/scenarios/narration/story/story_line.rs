@@ -81,7 +81,7 @@ pub(super) struct StoryLine {
     /// include the longest one, if needed to explain that duration.
     pub(super) is_rollout: bool,
     /// For a change that had stalled: its duration, and the message that states it. That message is used only if
-    /// the waits below the line account for the duration.
+    /// the waits below the line explain at least half of the duration.
     pub(super) timed_message: Option<(Span, LocalizedText)>,
     /// Whether the line reports a command, a fault or a `load_change` step.
     pub(super) is_step: bool,
@@ -155,10 +155,9 @@ impl StoryLine {
 
     /// Whether the pause since the line's last repeat is too short to show that the repeats have ended.
     pub(super) fn may_repeat_after(&self, now: SimTime) -> bool {
-        /// A back-off doubles at most five times, so its next pause is at most this many times its mean.
-        const MAX_PAUSE_FACTOR: u64 = 6;
-        let times = self.members.values().map(|(_, times)| *times).max().unwrap_or(0);
-        times < 2 || now.since(self.to) <= self.to.since(self.from) / (times - 1) * MAX_PAUSE_FACTOR
+        // A back-off that doubles makes its next pause at most twice as long as all earlier ones together.
+        let has_repeated = self.members.values().any(|(_, times)| *times > 1);
+        !has_repeated || now.since(self.to) <= self.to.since(self.from) * 3
     }
 
     pub(super) fn concerns(&self, subject: &str) -> bool {
