@@ -146,6 +146,20 @@ fn seek_in_batches(timeline: &mut Timeline, goal: SeekTarget, batch: u64) {
 }
 
 #[test]
+fn position_with_too_many_steps_is_reached_at_its_time() {
+    let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
+    timeline.seek(SimTime::from_secs(70));
+    let expected = timeline.cursor();
+    let mut stored = expected;
+    stored.step *= 3;
+    for start in [0, 400] {
+        timeline.seek(SimTime::from_secs(start));
+        seek_in_batches(&mut timeline, SeekTarget::Back(stored), 500);
+        assert_eq!(timeline.cursor(), expected, "from {start} s");
+    }
+}
+
+#[test]
 fn interrupted_seek_leaves_a_valid_state() {
     let plan = plan("leader-election");
     let end = plan.until;

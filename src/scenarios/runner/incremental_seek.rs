@@ -22,7 +22,8 @@ pub enum SeekTarget {
     Step(u64),
     /// The state immediately after this fact.
     Fact(FactId),
-    /// A previous cursor position.
+    /// A previous cursor position. Another release may have stored it and counted steps differently, so the seek never
+    /// passes its time.
     Back(TimelinePosition),
 }
 
@@ -152,17 +153,17 @@ impl Timeline {
                         |furthest| furthest.steps() < step,
                     );
                 }
-                self.step_while(|run| run.steps() < step, steps)
+                self.step_while(|run| run.steps() < step, self.end(), steps)
             }
             SeekTarget::Fact(id) => {
                 let before = |run: &Run| fact_count(run) <= id.0;
                 self.restore_nearest_state(before, before);
-                self.step_while(|run| fact_count(run) <= id.0, steps)
+                self.step_while(|run| fact_count(run) <= id.0, self.end(), steps)
             }
             SeekTarget::Back(to) => {
-                let before = |run: &Run| position_of(run) <= to;
+                let before = |run: &Run| run.steps() <= to.step && run.now() <= to.at;
                 self.restore_nearest_state(before, before);
-                if !self.step_while(|run| run.steps() < to.step, steps) {
+                if !self.step_while(|run| run.steps() < to.step, to.at.min(self.end()), steps) {
                     return false;
                 }
                 let waited = self.cursor().at < to.at || to.at >= self.end();
@@ -184,11 +185,11 @@ impl Timeline {
         false
     }
 
-    /// Advances the run while `before` returns true. Returns `true` when it reaches the target or the end of
-    /// the plan.
-    fn step_while(&mut self, before: impl Fn(&Run) -> bool, steps: u64) -> bool {
+    /// Advances the run while `before` returns true. Returns `true` when it reaches the target, or when
+    /// nothing more is due up to `until`.
+    fn step_while(&mut self, before: impl Fn(&Run) -> bool, until: SimTime, steps: u64) -> bool {
         for _ in 0..steps {
-            if !before(&self.cursor) || !self.forward() {
+            if !before(&self.cursor) || !self.step_to(until) {
                 return true;
             }
         }

@@ -22,9 +22,13 @@ pub(crate) fn fixture_of(version: &str, name: &str) -> StoredFiles {
     serde_json::from_str(&text).expect("a JSON object of strings")
 }
 
-/// Opens a link and confirms the version mismatch notice.
 fn open_link(name: &str) -> TestPage {
-    let mut page = TestPage::open(&load_fixture("links.json")[name]);
+    open_link_of("0.2.0", name)
+}
+
+/// Opens a link and confirms the version mismatch notice.
+fn open_link_of(version: &str, name: &str) -> TestPage {
+    let mut page = TestPage::open(&fixture_of(version, "links.json")[name]);
     if page.frame["run"].is_null() {
         let fragment = page.take_output("message")["anyway"].clone();
         page.send(json!({"link": {"fragment": fragment, "anyway": true}}));
@@ -51,13 +55,18 @@ fn assert_prints(page: &mut TestPage, command: &str, expected: &str) {
 fn a_link_to_a_built_in_scenario_restores_its_seed_view_and_steps() {
     let mut page = open_link("built-in");
     let link = page.share_link();
-    // The exact time is not compared: it depends on how many steps the engine takes.
-    for part in ["&scenario=first-pod&", "&seed=7&", "&view=objects&"] {
+    for part in ["&scenario=first-pod&", "&seed=7&", "&at=25s&", "&view=objects&"] {
         assert!(link.contains(part), "{part}: {link}");
     }
     page.press_button("kubectl");
     assert_prints(&mut page, "get node n1", "SchedulingDisabled");
     assert_prints(&mut page, "get configmap note -o yaml", "color: blue");
+}
+
+#[test]
+fn a_link_opens_at_its_time_although_its_release_took_more_steps() {
+    let link = open_link_of("0.14.0", "restarted").share_link();
+    assert!(link.contains("&at=100.828s&") && !link.contains("&step=7453&"), "{link}");
 }
 
 #[test]
