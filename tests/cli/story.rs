@@ -264,9 +264,10 @@ fn note_stands_under_its_own_step_among_those_of_an_instant() {
 }
 
 #[test]
-fn change_that_resumes_after_a_stall_is_told_without_a_length() {
+fn change_that_resumes_after_an_unexplained_stall_is_told_without_a_length() {
     let fields = r#"until: "5m", steps: [
-        (at: "30s", do: crash(scheduler(1), for: "150s")), (at: "40s", do: scale("deployment/web", 3)),
+        (at: "30s", do: apply(inline("{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {pods: 2}}}"))),
+        (at: "40s", do: scale("deployment/web", 3)), (at: "150s", do: delete("resourcequota/q")),
     ]"#;
     let entries = web_timeline("resumed", "", fields).join("\n");
     assert!(entries.contains("web: 2 → 3 pods, all ready"), "{entries}");
@@ -280,6 +281,12 @@ fn stalled_change_keeps_its_length_if_its_waits_account_for_it() {
     )"#;
     let entries =
         web_timeline("new-node", "resources: {requests: {cpu: 1200m}}", fields).join("\n");
+    assert!(entries.contains("web: 2 → 3 pods, ready after 1"), "{entries}");
+
+    let fields = r#"until: "5m", steps: [
+        (at: "30s", do: crash(scheduler(1), for: "150s")), (at: "40s", do: scale("deployment/web", 3)),
+    ]"#;
+    let entries = web_timeline("no-scheduler", "", fields).join("\n");
     assert!(entries.contains("web: 2 → 3 pods, ready after 1"), "{entries}");
 }
 
