@@ -160,7 +160,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     }
 
     /// Like [`Self::after`], but also removes the event of `previous` if that is still queued. An event that was
-    /// buffered while the actor was paused is still delivered.
+    /// buffered while the actor was paused may still be delivered, so its message needs a token.
     pub fn replace_timer(
         &mut self,
         previous: QueuedTimer,

@@ -1,7 +1,7 @@
 //! Counts the events that were left out because their delivery would do nothing, each from the time it was due.
 //!
-//! A budget that grows with a run's events can decide what an explanation says. With this count added, leaving out an
-//! event changes no such budget.
+//! A budget that grows with a run's events can decide what an explanation says. One that adds this count, as that of a
+//! problem's history does, stays the same when an event is left out.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -292,7 +292,8 @@ fn stalled_change_keeps_its_length_if_its_waits_account_for_it() {
 
 #[test]
 fn warning_that_ended_before_the_rate_limit_keeps_its_end() {
-    // The autoscaler has no metrics during the pull. Its later warnings about the request reach the limit.
+    // The autoscaler has no metrics while the image is pulled. Its later warnings, about the missing CPU
+    // request, reach the rate limit of Events.
     let fields = r#"until: "6m", cluster: (addons: [metrics_server], images: {"a/web": (pull: "40s")}),
         steps: [(at: "5s", do: apply(inline("{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web},
             spec: {maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}}")))]"#;
