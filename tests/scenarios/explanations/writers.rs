@@ -5,10 +5,10 @@ use prova_ui_texts::Lang;
 
 use super::{deployment, run_until};
 
-const AUTOSCALER: &str = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: \
+pub(super) const AUTOSCALER: &str = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: \
     {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 1, maxReplicas: 3, metrics: \
     [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 80}}}]}}";
-const BUSY: &str =
+pub(super) const BUSY: &str =
     "image: busybox, resources: {requests: {cpu: 200m}}, command: [sh, -c, 'yes > /dev/null']";
 
 /// The lines of the diagnosis of a run that fails.
@@ -33,6 +33,14 @@ fn autoscaler_that_added_pods_is_named_first() {
         assert!(lines[0].contains("scaled deployment/web from 1 to"), "{predicate}: {lines:#?}");
         assert!(lines[1].contains("ceil("), "{predicate}: {lines:#?}");
     }
+}
+
+#[test]
+fn autoscaler_is_named_although_it_is_deleted_later() {
+    let fields = r#"steps: [(at: "90s", do: delete("hpa/web"))],
+        expect: [never(that: field("deployment/web", "spec.replicas", at_least: 2), from: "10s")]"#;
+    let lines = diagnosis(&[&deployment(BUSY, ""), AUTOSCALER], fields);
+    assert!(lines[0].contains("scaled deployment/web from 1 to"), "{lines:#?}");
 }
 
 #[test]

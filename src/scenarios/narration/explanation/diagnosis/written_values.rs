@@ -78,7 +78,7 @@ impl Explainer<'_> {
     /// Reports the autoscaler or the step that last changed what an expectation on `object` reads now. `None` if
     /// the value is still the installed one, or if the run does not record its writer.
     ///
-    /// A writer reports its decision or its request only after the write, so `complete` explains the same run at its end.
+    /// A write is linked to its request only when the response is sent, so `complete` explains the same run at its end.
     pub(crate) fn last_writer(
         &self,
         expectation: &Expectation,
@@ -94,10 +94,7 @@ impl Explainer<'_> {
         };
         let (kind, key) = &value.object;
         let write = self.last_write(&value)?;
-        // A long run may have dropped the fact.
-        let is_kept = complete.fact(write).map(|fact| fact.event) == Some(self.fact(write)?.event);
-        let complete = if is_kept { complete } else { self };
-        if let Some(rescale) = complete.rescale_finding(write) {
+        if let Some(rescale) = self.rescale_finding(write) {
             return Some(rescale);
         }
         // The diagnosis of an object with a problem already explains its status.
@@ -105,6 +102,9 @@ impl Explainer<'_> {
             return None;
         }
 
+        // A long run may have dropped the fact, and a run without causes numbers its facts differently.
+        let is_kept = complete.fact(write).map(|fact| fact.event) == Some(self.fact(write)?.event);
+        let complete = if is_kept { complete } else { self };
         let step = complete.root_step(write).filter(|step| !self.is_installation(*step))?;
         let (step_at, step_text) = describe_cause(step, self.observation, self.lang)?;
         let text = match self.change(write) {
