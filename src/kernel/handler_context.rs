@@ -50,7 +50,9 @@ pub enum NoteDetailLevel {
     Nothing,
     /// Emits only the notes needed to decide whether the run passed. This level scales to thousands of nodes.
     Brief,
-    /// Also emits the notes that causes and explanations need.
+    /// Also emits the decisions that a diagnosis reads, such as why a pod has no node.
+    Decisions,
+    /// Also emits the notes that causal chains need.
     Causes,
     /// All notes.
     Full,
@@ -203,6 +205,14 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
                 note: note(),
             };
             self.core.notes.push(record);
+        }
+    }
+
+    /// Emits a note that a diagnosis reads, but the verdict does not.
+    #[inline]
+    pub fn note_for_diagnosis(&mut self, note: impl FnOnce() -> N) {
+        if self.core.detail >= NoteDetailLevel::Decisions {
+            self.note(note);
         }
     }
 

@@ -38,6 +38,17 @@ fn every_scenario_has_the_same_report_without_causes() {
 }
 
 #[test]
+fn scenario_without_steps_has_the_same_report_in_a_quiet_run() {
+    let runs: Vec<_> = FINISHED_RUNS.iter().filter(|full| full.plan.steps.is_empty()).collect();
+    assert!(!runs.is_empty());
+    for full in runs {
+        let mut run = Run::new(full.plan.clone(), RunOptions::default()).expect("a checked plan");
+        run.record_only_for_diagnosis();
+        assert_eq!(format!("{:?}", run.finish()), format!("{:?}", full.report), "{}", full.name);
+    }
+}
+
+#[test]
 fn run_without_causes_keeps_its_verdict_and_records_no_rule_update_per_node() {
     for name in ["node-failure", "graceful-shutdown", "admission-webhook"] {
         let mut full = Run::new(common::load_builtin_plan(name), RunOptions::default())

@@ -281,7 +281,7 @@ impl Autoscaler {
 
 pub(super) fn record_outcome(cx: &mut Cx<'_>, node: &Str, outcome: ScaleDownOutcome) {
     let key = || ObjectKey::new("", node.clone());
-    cx.note_in_detail(|| DecisionReason::ScaleDown(outcome).about(Kind::Node, key()).into());
+    cx.note_for_diagnosis(|| DecisionReason::ScaleDown(outcome).about(Kind::Node, key()).into());
 }
 
 /// The [`utilization`] in percent, rounded up so that a value above a threshold is shown above it.

@@ -66,7 +66,7 @@ fn ignore_reason(pod: &Pod) -> Option<ScaleUpOutcome> {
 }
 
 pub(super) fn record_outcome(cx: &mut Cx<'_>, pod: &Pod, outcome: ScaleUpOutcome) {
-    cx.note_in_detail(|| {
+    cx.note_for_diagnosis(|| {
         DecisionReason::ScaleUp(outcome).about(Kind::Pod, pod.metadata.key()).into()
     });
 }

@@ -171,7 +171,8 @@ impl Scheduler {
         preemption: &PreemptionResult,
     ) {
         let name = |id: NodeId| self.snapshot.node(id).name.clone();
-        cx.note_in_detail(|| {
+        let records_causes = cx.tells_details();
+        cx.note_for_diagnosis(|| {
             let (node, error) = match outcome {
                 ScheduleResult::Node(id) => (Some(name(*id)), None),
                 ScheduleResult::NoNodes => (None, None),
@@ -185,14 +186,19 @@ impl Scheduler {
                     Some(candidate.victims.iter().map(|victim| victim.pod.metadata.key()).collect())
                 }
             };
-            let refused = self.algorithm.refused().iter();
-            let filtered = refused.map(|(id, rejection)| {
+            // Only a causal chain compares the selected node with the others.
+            let (refused, suitable) = if records_causes {
+                (self.algorithm.refused(), self.algorithm.suitable())
+            } else {
+                (rejected, &[][..])
+            };
+            let filtered = refused.iter().map(|(id, rejection)| {
                 let reason = rejection.reason.texts().join(", ").into();
                 (name(*id), rejection.plugin.name(), reason)
             });
             let table = self.algorithm.table();
             let columns = if self.describes_scores { table.columns() } else { &[] };
-            let scored = self.algorithm.suitable().iter().zip(&table.totals).enumerate();
+            let scored = suitable.iter().zip(&table.totals).enumerate();
             let scored = scored.map(|(index, (id, total))| NodeScore {
                 node: name(*id),
                 plugins: columns.iter().map(|c| (c.plugin.name(), c.scores[index])).collect(),

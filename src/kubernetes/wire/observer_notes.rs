@@ -298,7 +298,8 @@ pub struct SchedulingDecisionNote {
     pub pod: ObjectKey,
     /// The selected node, if any.
     pub node: Option<Str>,
-    /// Nodes that were ruled out, with the plugin and its reason.
+    /// Nodes that were ruled out, with the plugin and its reason. If a node was selected, this and `scored` are
+    /// empty unless causes are recorded.
     pub filtered: Vec<(Str, &'static str, Str)>,
     /// The scored nodes, with weighted plugin scores and totals.
     pub scored: Vec<NodeScore>,

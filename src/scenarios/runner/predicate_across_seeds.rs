@@ -123,3 +123,21 @@ impl SeedRun {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::syntax_tree::spanned::Spanned;
+
+    #[test]
+    fn run_of_another_seed_records_no_causes() {
+        let mut run = Run::of_fields(r#"steps: [(at: "20s", do: cordon("n1"))]"#);
+        run.finish();
+        let cordoned = Predicate::Cordoned(Spanned::bare("n1".to_owned()));
+        let mut evaluation = MultiSeedEvaluation::begin(&run, &cordoned, 2..=2);
+        while evaluation.running.first().is_none_or(|other| other.since.is_none()) {
+            assert!(evaluation.go_on(1).unwrap().is_none(), "the node is never cordoned");
+        }
+        assert!(run.has_recorded_causes() && !evaluation.running[0].run.has_recorded_causes());
+    }
+}

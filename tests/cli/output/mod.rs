@@ -8,6 +8,7 @@ use super::{FAILING, MANIFEST, PASSING, process_exit_code, scenario, stderr_text
 
 mod files;
 mod lasting_sessions;
+mod quiet_runs;
 mod reopened_sessions;
 mod request_loops;
 mod sharing;

@@ -24,6 +24,7 @@ mod reasons;
 mod roots;
 mod split_votes;
 mod waits;
+mod without_causes;
 mod writers;
 
 use std::sync::Arc;

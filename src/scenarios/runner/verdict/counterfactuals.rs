@@ -210,3 +210,17 @@ fn pull_times(cx: &CheckContext<'_>) -> Vec<Finding> {
     }
     findings
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replay_records_no_causes() {
+        let mut run = Run::of_fields(r#"steps: [(at: "20s", do: cordon("n1"))]"#);
+        run.finish();
+        let replay = replay_plan(&run, Plan::clone(run.plan())).unwrap();
+        assert_eq!(replay.sim().digest(), run.sim().digest());
+        assert!(run.has_recorded_causes() && !replay.has_recorded_causes());
+    }
+}

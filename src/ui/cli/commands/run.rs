@@ -132,9 +132,14 @@ fn run_and_report(
     screen: &mut CliScreen,
 ) -> Result<(CliExit, Option<String>), CliExit> {
     let mut run = start_run(prepared, screen)?;
-    run.skip_inspection();
     let mut writers =
         output_files::open_recording_writers(args, prepared, run.sim().seed(), screen)?;
+    // The story, `--json`, a trace and a recording show causes.
+    if screen.options.quiet && !args.json && writers.is_empty() {
+        run.record_only_for_diagnosis();
+    } else {
+        run.skip_inspection();
+    }
     // Do not limit the width with `--plain` or `--verbose`, so that piped output keeps each sentence on one
     // line for logs and `grep`.
     if !screen.options.plain && !screen.options.verbose {
